@@ -7,7 +7,7 @@ import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.api.grpc.GroupStorageStats;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
-import io.quorate.call.memory.CallMemoryStats;
+import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
 import io.quorate.core.store.StoreStats;
 import io.quorate.peer.PeerListener;
@@ -61,7 +61,7 @@ final class MetricsWiring {
         };
     }
 
-    static CallsSample calls(CallMemoryStats now) {
+    static CallsSample calls(CallMemory.Stats now) {
         return new CallsSample(now.open(), now.requestBytes(), now.responseBytes(), now.views());
     }
 

@@ -8,7 +8,6 @@ public interface CallListener {
     /** The label for any method that this server lacks, since clients may send any name. */
     String UNKNOWN = "unknown";
 
-    /** A listener that ignores everything. */
     CallListener NO_OP =
             new CallListener() {
                 @Override
@@ -22,7 +21,6 @@ public interface CallListener {
                 public void commandRejected(String reason) {}
             };
 
-    /** The kinds of calls. */
     enum Shape {
         /** One request, one response. */
         UNARY,

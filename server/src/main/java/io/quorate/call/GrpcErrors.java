@@ -65,7 +65,6 @@ public final class GrpcErrors {
         if (!group.isFirst()) throw unsupported("only group 1 takes this request; not done");
     }
 
-    /** The group whose failures these are. */
     public GroupId group() {
         return group;
     }

@@ -60,19 +60,10 @@ public final class KeyspaceErrors {
 
     /** The error that redirects a transaction to the group that must coordinate it. */
     public static StatusRuntimeException coordinatedBy(GroupId group, String keyspace) {
+        var route = KeyspaceRoute.newBuilder().setKeyspace(keyspace).setGroup(group.value());
         return ApiError.UNSUPPORTED.exception(
-                "group "
-                        + group.value()
-                        + " coordinates this transaction: send the metadata '"
-                        + GroupHeader.KEY.name()
-                        + ": "
-                        + group.value()
-                        + "'; not done",
-                detail ->
-                        detail.setRoute(
-                                KeyspaceRoute.newBuilder()
-                                        .setKeyspace(keyspace)
-                                        .setGroup(group.value())));
+                "group " + group.value() + " coordinates this transaction: " + sendGroup(group),
+                detail -> detail.setRoute(route));
     }
 
     /** The error that redirects to a keyspace's last known group, unconfirmed by a majority. */
@@ -83,22 +74,20 @@ public final class KeyspaceErrors {
     private static StatusRuntimeException inOtherGroup(
             KeyspaceLocation home, KeyspaceRoute.Builder route) {
         String name = home.keyspace().name();
-        int group = home.group().value();
+        GroupId group = home.group();
+        route.setKeyspace(name).setGroup(group.value()).setQuorum(home.ring().isPresent());
+        String where = "keyspace '" + name + "' lives in group " + group.value();
         return ApiError.UNSUPPORTED.exception(
-                "keyspace '"
-                        + name
-                        + "' lives in group "
-                        + group
-                        + ": use a client that knows groups, or send the metadata '"
-                        + GroupHeader.KEY.name()
-                        + ": "
-                        + group
-                        + "'; not done",
-                detail ->
-                        detail.setRoute(
-                                route.setKeyspace(name)
-                                        .setGroup(group)
-                                        .setQuorum(home.ring().isPresent())));
+                where + ": use a client that knows groups, or " + sendGroup(group),
+                detail -> detail.setRoute(route));
+    }
+
+    private static String sendGroup(GroupId group) {
+        return "send the metadata '"
+                + GroupHeader.KEY.name()
+                + ": "
+                + group.value()
+                + "'; not done";
     }
 
     /** The error for a write whose fencing token belongs to a lock in another group. */

@@ -74,7 +74,6 @@ public final class ResponseHeaders {
         return last.compareTo(group) < 0 ? group : last;
     }
 
-    /** The cluster's id in all headers. */
     public long clusterId() {
         return clusterId;
     }

@@ -183,7 +183,6 @@ public final class SessionTokenState {
         return new SessionTokenState(kept.build(), groupId);
     }
 
-    /** The error for a malformed token. */
     public static RuntimeException malformed(String why) {
         return GrpcErrors.invalid("the session token is damaged: " + why);
     }

@@ -49,6 +49,9 @@ public final class InternalClient implements AutoCloseable {
      */
     private static final long SIGN_IN_MILLIS_MAX = 9_000;
 
+    /** The timeout of a read or write of keys, which is longer than most elections. */
+    private static final long KEYS_MILLIS_MAX = 3_000;
+
     private final EventLoopGroup loop;
     private final MemberChannels channels;
     private final LocalClient local;
@@ -115,7 +118,7 @@ public final class InternalClient implements AutoCloseable {
      *
      * @param decode builds the result from all responses
      */
-    <Q, A, T> CompletionStage<T> call(
+    private <Q, A, T> CompletionStage<T> call(
             MethodDescriptor<Q, A> method,
             Metadata headers,
             Q message,
@@ -251,13 +254,17 @@ public final class InternalClient implements AutoCloseable {
         return locationOf.apply(keyspace).flatMap(KeyspaceLocation::ring).isPresent();
     }
 
-    /** The headers of a call for the group of a keyspace. */
-    Metadata headersFor(String keyspace) {
+    /** Like {@link #call}, for a call to the group that holds a keyspace. */
+    <Q, A, T> CompletionStage<T> callIn(
+            String keyspace,
+            MethodDescriptor<Q, A> method,
+            Q message,
+            Function<List<A>, T> decode) {
         var headers = new Metadata();
         locationOf
                 .apply(keyspace)
-                .ifPresent(home -> GroupHeader.addTo(headers, home.group().value()));
-        return headers;
+                .ifPresent(its -> GroupHeader.addTo(headers, its.group().value()));
+        return call(method, headers, message, KEYS_MILLIS_MAX, decode);
     }
 
     @Override

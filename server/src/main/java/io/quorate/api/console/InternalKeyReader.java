@@ -2,7 +2,6 @@ package io.quorate.api.console;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Metadata;
 import io.quorate.call.WireKeys;
 import io.quorate.core.Bytes;
 import io.quorate.replica.api.ReplicaInput;
@@ -20,14 +19,12 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Reads keys at this node through the public API. Any thread may use it. */
 public final class InternalKeyReader {
-
-    /** The timeout of a read: about how long a console user waits before trying again. */
-    private static final long READ_MILLIS_MAX = 3_000;
 
     /** The most keys on one page of the console. */
     private static final int KEYS_MAX = 200;
@@ -79,12 +76,8 @@ public final class InternalKeyReader {
     /** Lists all keyspaces. */
     public CompletionStage<AllKeyspaces> keyspaces(ReplicaInput.ReadLevel level) {
         var request = ListKeyspacesRequest.newBuilder().setContext(now("", level)).build();
-        return client.call(
-                KeyspacesGrpc.getListMethod(),
-                new Metadata(),
-                request,
-                READ_MILLIS_MAX,
-                responses -> allKeyspaces(responses.getFirst()));
+        return client.callIn(
+                "", KeyspacesGrpc.getListMethod(), request, all -> allKeyspaces(all.getFirst()));
     }
 
     private static AllKeyspaces allKeyspaces(ListKeyspacesResponse response) {
@@ -120,24 +113,15 @@ public final class InternalKeyReader {
                         .setLimit(KEYS_MAX)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS)
                         .build();
-        return client.call(
-                KvGrpc.getRangeMethod(),
-                client.headersFor(keyspace),
-                request,
-                READ_MILLIS_MAX,
-                InternalKeyReader::ofPages);
+        return client.callIn(
+                keyspace, KvGrpc.getRangeMethod(), request, InternalKeyReader::ofPages);
     }
 
-    /** A key with siblings comes several times in a page, and counts once. */
+    /** Collects the keys of a range. A page repeats a key for each of its siblings. */
     private static Found ofPages(List<RangeResponse> pages) {
-        List<Key> keys =
-                pages.stream()
-                        .flatMap(
-                                page ->
-                                        page.getKvsList().stream()
-                                                .map(InternalKeyReader::key)
-                                                .distinct())
-                        .toList();
+        List<Key> keys = new ArrayList<>();
+        for (RangeResponse page : pages)
+            page.getKvsList().stream().map(InternalKeyReader::key).distinct().forEach(keys::add);
         RangeResponse last = pages.getLast();
         return new Found(
                 keys, last.getMore(), last.getHeader().getRevision(), last.getHeader().getNode());
@@ -162,12 +146,11 @@ public final class InternalKeyReader {
     private CompletionStage<Found> get(Bytes key, RequestContext context) {
         var request =
                 GetRequest.newBuilder().setContext(context).setKey(Payloads.toWire(key)).build();
-        return client.call(
+        return client.callIn(
+                context.getKeyspace(),
                 KvGrpc.getGetMethod(),
-                client.headersFor(context.getKeyspace()),
                 request,
-                READ_MILLIS_MAX,
-                responses -> found(responses.getFirst()));
+                all -> found(all.getFirst()));
     }
 
     private static Found found(GetResponse response) {

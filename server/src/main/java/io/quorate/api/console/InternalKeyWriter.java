@@ -1,21 +1,26 @@
 package io.quorate.api.console;
 
+import static io.quorate.transport.Payloads.toWire;
+
 import io.quorate.call.CallFailedException;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.Bytes;
-import io.quorate.transport.Payloads;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
 import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RequestContext;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -23,9 +28,6 @@ import java.util.function.Supplier;
  * surely did nothing, so no write is done twice. Any thread may use it.
  */
 public final class InternalKeyWriter {
-
-    /** The write timeout, longer than most elections. After it the outcome is unknown. */
-    private static final long WRITE_MILLIS_MAX = 3_000;
 
     /** How often a write is sent if the leadership moves while it is forwarded. */
     private static final int ATTEMPTS_MAX = 3;
@@ -55,25 +57,16 @@ public final class InternalKeyWriter {
      */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
-        var read =
-                GetRequest.newBuilder()
-                        .setContext(context(keyspace))
-                        .setKey(Payloads.toWire(key))
-                        .build();
-        return client.call(
-                        KvGrpc.getGetMethod(),
-                        client.headersFor(keyspace),
-                        read,
-                        WRITE_MILLIS_MAX,
-                        seen -> replacing(keyspace, seen.getFirst()))
-                .thenCompose(context -> put(context, key, value))
-                .exceptionallyCompose(
-                        unread ->
-                                isOfAccess(unread.getCause())
-                                        ? CompletableFuture.failedStage(unread)
-                                        : CompletableFuture.completedStage(
-                                                new Outcome.NotDone(
-                                                        unread.getCause().getMessage())));
+        var read = GetRequest.newBuilder().setContext(context(keyspace)).setKey(toWire(key));
+        return client.callIn(keyspace, KvGrpc.getGetMethod(), read.build(), List::getFirst)
+                .thenCompose(seen -> put(replacing(keyspace, seen), key, value))
+                .exceptionallyCompose(InternalKeyWriter::notRead);
+    }
+
+    private static CompletionStage<Outcome> notRead(Throwable failure) {
+        if (isOfAccess(failure.getCause())) return CompletableFuture.failedStage(failure);
+        return CompletableFuture.completedStage(
+                new Outcome.NotDone(failure.getCause().getMessage()));
     }
 
     /** Adds a read's causal context, so that the put replaces the values instead of adding one. */
@@ -84,44 +77,30 @@ public final class InternalKeyWriter {
     }
 
     private CompletionStage<Outcome> put(RequestContext context, Bytes key, Bytes value) {
-        var request =
+        var put =
                 PutRequest.newBuilder()
                         .setContext(context)
-                        .setKey(Payloads.toWire(key))
-                        .setValue(Payloads.toWire(value))
+                        .setKey(toWire(key))
+                        .setValue(toWire(value))
                         .build();
+        Function<List<PutResponse>, Outcome> done =
+                all -> new Outcome.Done(all.getFirst().getHeader().getRevision());
         return send(
-                () ->
-                        client.call(
-                                KvGrpc.getPutMethod(),
-                                client.headersFor(context.getKeyspace()),
-                                request,
-                                WRITE_MILLIS_MAX,
-                                done ->
-                                        new Outcome.Done(
-                                                done.getFirst().getHeader().getRevision())),
-                ATTEMPTS_MAX);
+                () -> client.callIn(context.getKeyspace(), KvGrpc.getPutMethod(), put, done), 1);
     }
 
     /** Removes a key. The future fails only if a credential or a right is missing. */
     public CompletionStage<Outcome> delete(String keyspace, Bytes key) {
-        var request =
+        var delete =
                 DeleteRequest.newBuilder()
                         .setContext(context(keyspace))
-                        .setKey(Payloads.toWire(key))
+                        .setKey(toWire(key))
                         .build();
-        return send(
-                () ->
-                        client.call(
-                                KvGrpc.getDeleteMethod(),
-                                client.headersFor(keyspace),
-                                request,
-                                WRITE_MILLIS_MAX,
-                                done -> deleteDone(done.getFirst())),
-                ATTEMPTS_MAX);
+        Function<List<DeleteResponse>, Outcome> done = all -> deleteDone(all.getFirst());
+        return send(() -> client.callIn(keyspace, KvGrpc.getDeleteMethod(), delete, done), 1);
     }
 
-    private static Outcome deleteDone(io.quorate.v1.DeleteResponse response) {
+    private static Outcome deleteDone(DeleteResponse response) {
         if (response.getDeleted() == 0) return new Outcome.NotDone("there is no such key");
         return new Outcome.Done(response.getHeader().getRevision());
     }
@@ -131,16 +110,17 @@ public final class InternalKeyWriter {
     }
 
     private static CompletionStage<Outcome> send(
-            Supplier<CompletionStage<Outcome>> call, int attempts) {
-        return call.get().exceptionallyCompose(failure -> refused(call, failure, attempts));
+            Supplier<CompletionStage<Outcome>> call, int attempt) {
+        return call.get().exceptionallyCompose(failure -> refused(call, failure, attempt));
     }
 
     private static CompletionStage<Outcome> refused(
-            Supplier<CompletionStage<Outcome>> call, Throwable failure, int attempts) {
+            Supplier<CompletionStage<Outcome>> call, Throwable failure, int attempt) {
         if (isOfAccess(failure)) return CompletableFuture.failedStage(failure);
         ErrorDetail detail = GrpcErrors.detailOf(failure.getCause());
         boolean isNotDone = detail.getOutcome() == OperationOutcome.NOT_DONE;
-        if (isNotDone && detail.hasLeader() && attempts > 1) return send(call, attempts - 1);
+        if (isNotDone && detail.hasLeader() && attempt < ATTEMPTS_MAX)
+            return send(call, attempt + 1);
         String why = failure.getMessage();
         return CompletableFuture.completedStage(
                 isNotDone ? new Outcome.NotDone(why) : new Outcome.Unknown(why));

@@ -42,10 +42,6 @@ public final class ForwardingChannels {
      */
     private static final long SILENCE_SECONDS_MAX = 10;
 
-    /**
-     * @param leader the member that leads
-     * @param channel the channel to it
-     */
     record Target(NodeId leader, ManagedChannel channel) {}
 
     private record CachedChannel(String address, Target target) {}

@@ -36,7 +36,6 @@ import io.quorate.auth.limit.UserLimits;
 import io.quorate.call.CallTracerFactory;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
-import io.quorate.call.memory.CallMemoryStats;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.InboundBufferLimiter;
 import io.quorate.call.memory.MemoryLimiter;
@@ -384,12 +383,8 @@ public final class GrpcServers {
     }
 
     /** The memory that clients' calls take. */
-    public CallMemoryStats calls() {
-        return new CallMemoryStats(
-                memory.calls().get(),
-                memory.requests().held() + memory.unauthenticatedRequests().held(),
-                memory.responses().held(),
-                memory.reads().views().get());
+    public CallMemory.Stats calls() {
+        return memory.stats();
     }
 
     /** The number of open connections of clients. */
@@ -430,7 +425,6 @@ public final class GrpcServers {
         return clientConnections.refused() + peerConnections.refused();
     }
 
-    /** The port for clients. */
     public int clientPort() {
         return clients.getPort();
     }

@@ -121,18 +121,7 @@ final class EtcdJsonApi implements HttpApi {
     @Override
     public Call<?, ?> translate(HttpRequest request, ByteString body) {
         String path = path(request.uri());
-        if (!path.startsWith("/v3"))
-            return new Call<>(
-                    new LocalClient.Request<>(
-                            HealthGrpc.getCheckMethod(),
-                            new Metadata(),
-                            OptionalLong.empty(),
-                            List.of(HealthCheckRequest.getDefaultInstance())),
-                    new Probe(
-                            path.equals("/version"),
-                            isSerializable(request),
-                            isCatchingUp.getAsBoolean(),
-                            version));
+        if (!path.startsWith("/v3")) return probe(request);
         MethodDescriptor<?, ? extends Message> method =
                 METHODS.get(PREFIX.matcher(path).replaceFirst(""));
         if (method == null)
@@ -270,8 +259,14 @@ final class EtcdJsonApi implements HttpApi {
         }
     }
 
-    private static boolean isSerializable(HttpRequest request) {
-        return request.uri().matches(".*[?&]serializable=true(&.*)?");
+    private Call<?, ?> probe(HttpRequest request) {
+        boolean isVersion = path(request.uri()).equals("/version");
+        boolean isSerializable = request.uri().matches(".*[?&]serializable=true(&.*)?");
+        var check = List.of(HealthCheckRequest.getDefaultInstance());
+        return new Call<>(
+                new LocalClient.Request<>(
+                        HealthGrpc.getCheckMethod(), new Metadata(), OptionalLong.empty(), check),
+                new Probe(isVersion, isSerializable, isCatchingUp.getAsBoolean(), version));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.grpc.protobuf.StatusProto;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.concurrent.EventExecutor;
 import io.quorate.api.LocalCall;
 import io.quorate.api.LocalClient;
 import io.quorate.call.memory.CallMemory;
@@ -33,8 +34,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves one HTTP request: translates it, makes its call, and writes each response before it takes
- * the next. On the loop, but large messages are translated in the pool.
+ * Serves one HTTP request: has its {@link HttpApi} translate it, makes the call through {@link
+ * LocalClient}, and writes each response before it takes the next. Runs on the event loop, but
+ * large messages are translated in a thread pool.
  */
 final class Exchange {
 
@@ -217,12 +219,11 @@ final class Exchange {
         }
 
         private void writeEnd(Status status) {
-            write(
-                    0,
-                    () -> {
-                        if (status.getCode() != Code.OK_VALUE) responder.fail(status, out);
-                    },
-                    true);
+            Step last =
+                    status.getCode() == Code.OK_VALUE
+                            ? () -> {}
+                            : () -> responder.fail(status, out);
+            write(0, last, true);
         }
 
         void close() {
@@ -245,15 +246,15 @@ final class Exchange {
 
     private void send(boolean isLast) {
         ChannelFuture sent = out.send(context, isLast, framing.get());
+        EventExecutor loop = context.executor();
         if (!sent.isDone())
             unreadCheck =
                     Optional.of(
-                            context.executor()
-                                    .scheduleWithFixedDelay(
-                                            this::evictIfInTheWay,
-                                            UNREAD_SECONDS_MAX,
-                                            1,
-                                            TimeUnit.SECONDS));
+                            loop.scheduleWithFixedDelay(
+                                    this::evictIfInTheWay,
+                                    UNREAD_SECONDS_MAX,
+                                    1,
+                                    TimeUnit.SECONDS));
         sent.addListener(
                 _ -> {
                     unreadCheck.ifPresent(check -> check.cancel(false));
@@ -265,7 +266,7 @@ final class Exchange {
                         close();
                         onEnd.run();
                     } else {
-                        context.executor().execute(this::advance);
+                        loop.execute(this::advance);
                     }
                 });
     }

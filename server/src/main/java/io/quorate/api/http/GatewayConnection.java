@@ -1,5 +1,7 @@
 package io.quorate.api.http;
 
+import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
+
 import com.google.protobuf.ByteString;
 
 import io.grpc.Attributes;
@@ -15,9 +17,9 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.api.LocalClient;
+import io.quorate.api.http.ResponseWriter.Framing;
 import io.quorate.call.memory.CallMemory;
 
 import java.util.Optional;
@@ -25,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads the requests of one HTTP connection, within limits on their size and time. It serves one at
@@ -106,11 +109,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
             var _ = context.close();
             return;
         }
-        refuse(
-                new HttpRefusal(
-                        HttpResponseStatus.REQUEST_TIMEOUT,
-                        "the body did not arrive within " + REQUEST_SECONDS + " s"),
-                false);
+        String why = "the body did not arrive within " + REQUEST_SECONDS + " s";
+        refuse(new HttpRefusal(HttpResponseStatus.REQUEST_TIMEOUT, why), false);
     }
 
     @Override
@@ -159,10 +159,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         bodyBytesMax = apiOfUri.apply(request.uri()).bodyBytesMax();
         checkSize(HttpUtil.getContentLength(request, 0L));
         if (HttpUtil.is100ContinueExpected(request)) {
-            var _ =
-                    context.writeAndFlush(
-                            new DefaultFullHttpResponse(
-                                    HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            var goOn = new DefaultFullHttpResponse(HTTP_1_1, HttpResponseStatus.CONTINUE);
+            var _ = context.writeAndFlush(goOn);
         }
     }
 
@@ -186,7 +184,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private static boolean isHttp11(HttpRequest request) {
-        return request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        return request.protocolVersion().equals(HTTP_1_1);
     }
 
     private void refuse(HttpRefusal why, boolean drains) {
@@ -207,15 +205,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         reading = Optional.empty();
         boolean isChunked = isHttp11(request);
         boolean hasBody = !request.method().equals(HttpMethod.HEAD);
+        HttpApi api = apiOfUri.apply(request.uri());
+        Supplier<Framing> framing = () -> new Framing(isChunked, !isClosing, hasBody);
         exchange =
-                Optional.of(
-                        new Exchange(
-                                context,
-                                apiOfUri.apply(request.uri()),
-                                memory,
-                                pool,
-                                () -> new ResponseWriter.Framing(isChunked, !isClosing, hasBody),
-                                this::afterResponse));
+                Optional.of(new Exchange(context, api, memory, pool, framing, this::afterResponse));
         return exchange.get();
     }
 

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
 import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
-import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2FrameStream;
 import io.netty.handler.codec.http2.Http2GoAwayFrame;
@@ -52,6 +51,9 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         var codec = Http2FrameCodecBuilder.forClient().gracefulShutdownTimeoutMillis(0).build();
         client.pipeline().addLast(new ToServer(), codec, frames);
         client.flush();
+        var _ =
+                client.writeAndFlush(
+                        new DefaultHttp2WindowUpdateFrame(MixedConnection.EXTRA_WINDOW_BYTES));
     }
 
     @Override
@@ -69,22 +71,6 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         var relay = new GrpcRelay(ofClient, client, stream);
         streams.put(stream, relay);
         return relay;
-    }
-
-    /**
-     * Enlarges the connection's flow-control window for this many streams, so that a stalled one
-     * blocks no other.
-     */
-    void shareWindow(int count) {
-        var _ =
-                client.writeAndFlush(
-                        new DefaultHttp2WindowUpdateFrame(
-                                2 * count * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
-    }
-
-    private List<GrpcRelay> openStreams() {
-        streams.values().removeIf(GrpcRelay::isClosed);
-        return List.copyOf(streams.values());
     }
 
     @Override
@@ -119,7 +105,8 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     }
 
     private void abortAll() {
-        openStreams().forEach(GrpcRelay::abort);
+        streams.values().removeIf(GrpcRelay::isClosed);
+        List.copyOf(streams.values()).forEach(GrpcRelay::abort);
     }
 
     private final class ToServer extends ChannelOutboundHandlerAdapter {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.grpc.Attributes;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,11 +28,11 @@ import io.quorate.transport.KeepAlive;
 import io.quorate.transport.RefusedUploadCanceller;
 import io.quorate.transport.RemoteEnd;
 
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -59,7 +60,10 @@ public final class HttpGateway {
             this member is overloaded (limit reached: HTTP connections)
             """;
 
-    /** Guards against DNS rebinding. */
+    /**
+     * Decides whether a Host header names this node. Refusing other names guards against DNS
+     * rebinding.
+     */
     public interface Hosts {
         boolean isOwn(String host, boolean isEncrypted);
     }
@@ -131,10 +135,8 @@ public final class HttpGateway {
         public void handlerAdded(ChannelHandlerContext context) {
             grpcInitializer = context.pipeline().removeLast();
             connections.add(context.channel());
-            timer =
-                    context.executor()
-                            .schedule(
-                                    () -> close(context), HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+            Runnable close = () -> close(context);
+            timer = context.executor().schedule(close, HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
         }
 
         @Override
@@ -205,7 +207,6 @@ public final class HttpGateway {
             context.pipeline().addAfter(last.name(), null, tunnel);
             context.fireUserEventTriggered(connection);
             tunnel.connect();
-            tunnel.shareWindow(MixedConnection.STREAMS_MAX);
         }
 
         /** A failed handshake or a reset ends up here. TLS reports its own failures. */
@@ -222,14 +223,8 @@ public final class HttpGateway {
     private Supplier<GatewayConnection> translations(Channel channel, Negotiated connection) {
         var keys = new KeyApi(host -> hosts.isOwn(host, connection.isEncrypted()));
         Attributes attributes = RemoteEnd.attributesOf(channel, connection);
-        return () ->
-                new GatewayConnection(
-                        client,
-                        attributes,
-                        uri -> EtcdJsonApi.serves(uri) ? etcd : keys,
-                        uploads,
-                        memory,
-                        pool);
+        Function<String, HttpApi> apiOfUri = uri -> EtcdJsonApi.serves(uri) ? etcd : keys;
+        return () -> new GatewayConnection(client, attributes, apiOfUri, uploads, memory, pool);
     }
 
     /**
@@ -239,17 +234,12 @@ public final class HttpGateway {
     private static void useTcpKeepAlive(Channel connection) {
         connection.pipeline().remove(IdleClientCloser.class);
         KeepAlive times = KeepAlive.DEFAULT;
-        connection.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        ChannelConfig socket = connection.config();
+        socket.setOption(ChannelOption.SO_KEEPALIVE, true);
         if (!Epoll.isAvailable()) return;
-        connection
-                .config()
-                .setOptions(
-                        Map.of(
-                                EpollChannelOption.TCP_KEEPIDLE,
-                                (int) times.idleTime().toSeconds(),
-                                EpollChannelOption.TCP_KEEPINTVL,
-                                (int) times.timeout().toSeconds() / KEEP_ALIVE_PROBES,
-                                EpollChannelOption.TCP_KEEPCNT,
-                                KEEP_ALIVE_PROBES));
+        int intervalSeconds = (int) times.timeout().toSeconds() / KEEP_ALIVE_PROBES;
+        socket.setOption(EpollChannelOption.TCP_KEEPIDLE, (int) times.idleTime().toSeconds());
+        socket.setOption(EpollChannelOption.TCP_KEEPINTVL, intervalSeconds);
+        socket.setOption(EpollChannelOption.TCP_KEEPCNT, KEEP_ALIVE_PROBES);
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -55,17 +56,17 @@ final class JsonRequests {
                     "a " + message.getDescriptorForType().getName() + " is a JSON object");
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
-            Optional<FieldDescriptor> known =
-                    message.getDescriptorForType().getFields().stream()
-                            .filter(
-                                    its ->
-                                            its.getName().equals(name)
-                                                    || its.getJsonName().equals(name))
-                            .findAny();
+            Optional<FieldDescriptor> known = named(message.getDescriptorForType(), name);
             if (json.nextToken() == JsonToken.VALUE_NULL || known.isEmpty()) json.skipChildren();
             else field(json, known.get(), message);
         }
         return message.build();
+    }
+
+    private static Optional<FieldDescriptor> named(Descriptor type, String name) {
+        return type.getFields().stream()
+                .filter(its -> its.getName().equals(name) || its.getJsonName().equals(name))
+                .findAny();
     }
 
     private static void field(JsonParser json, FieldDescriptor field, Message.Builder message)
@@ -107,13 +108,10 @@ final class JsonRequests {
         return switch (field.getType()) {
             case BOOL -> token == JsonToken.VALUE_TRUE;
             case STRING -> text;
-            case BYTES ->
-                    ByteString.copyFrom(
-                            Base64.getDecoder()
-                                    .decode(
-                                            text.replace("\n", "")
-                                                    .replace('-', '+')
-                                                    .replace('_', '/')));
+            case BYTES -> {
+                String base64 = text.replace("\n", "").replace('-', '+').replace('_', '/');
+                yield ByteString.copyFrom(Base64.getDecoder().decode(base64));
+            }
             case INT64 -> Long.parseLong(text);
             case UINT64 -> Long.parseUnsignedLong(text);
             case ENUM -> constant(field, text, token);

@@ -8,7 +8,6 @@ import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.api.LocalClient;
-import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.Compare;
@@ -22,7 +21,6 @@ import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.Relation;
 import io.quorate.v1.RequestContext;
-import io.quorate.v1.Txn;
 import io.quorate.v1.TxnDelete;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnPut;
@@ -34,6 +32,7 @@ import io.quorate.wire.TokenText;
 
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +43,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Translates Quorate's HTTP API into gRPC calls. See {@code docs/users/openapi.yaml}. */
+/**
+ * The routes under {@code /v1}. Translates each HTTP request into a call of Quorate's API, which
+ * {@link Exchange} then makes. See {@code docs/users/openapi.yaml}.
+ */
 final class KeyApi implements HttpApi {
 
     private static final Pattern PATH =
@@ -118,36 +120,23 @@ final class KeyApi implements HttpApi {
         return call;
     }
 
+    /** Builds the call for one HTTP request. */
     private record Translation(HttpRequest request, Parameters query, String keyspace) {
 
         Call<?, ?> get(ByteString key) {
-            return call(
-                    KvGrpc.getGetMethod(),
-                    GetRequest.newBuilder().setContext(ofRead()).setKey(key).build(),
-                    new KeyResponses.Value());
+            var get = GetRequest.newBuilder().setContext(ofRead()).setKey(key);
+            return call(KvGrpc.getGetMethod(), get.build(), new KeyResponses.Value());
         }
 
         Call<?, ?> put(ByteString key, ByteString value) {
             long ttlMs = query.number("ttl_ms").orElse(0L);
             List<Compare> conditions = conditions(key);
-            if (!conditions.isEmpty())
-                return conditional(
-                        conditions,
-                        TxnOperation.newBuilder()
-                                .setPut(
-                                        TxnPut.newBuilder()
-                                                .setKey(key)
-                                                .setValue(value)
-                                                .setTtlMs(ttlMs)));
-            return call(
-                    KvGrpc.getPutMethod(),
-                    PutRequest.newBuilder()
-                            .setContext(ofWrite())
-                            .setKey(key)
-                            .setValue(value)
-                            .setTtlMs(ttlMs)
-                            .build(),
-                    KeyResponses.PUT);
+            if (!conditions.isEmpty()) {
+                var put = TxnPut.newBuilder().setKey(key).setValue(value).setTtlMs(ttlMs);
+                return conditional(conditions, TxnOperation.newBuilder().setPut(put));
+            }
+            var put = PutRequest.newBuilder().setKey(key).setValue(value).setTtlMs(ttlMs);
+            return call(KvGrpc.getPutMethod(), put.setContext(ofWrite()).build(), KeyResponses.PUT);
         }
 
         Call<?, ?> delete(ByteString key) {
@@ -156,20 +145,14 @@ final class KeyApi implements HttpApi {
                 return conditional(
                         conditions,
                         TxnOperation.newBuilder().setDelete(TxnDelete.newBuilder().setKey(key)));
-            return call(
-                    KvGrpc.getDeleteMethod(),
-                    DeleteRequest.newBuilder().setContext(ofWrite()).setKey(key).build(),
-                    KeyResponses.DELETE);
+            var delete = DeleteRequest.newBuilder().setContext(ofWrite()).setKey(key);
+            return call(KvGrpc.getDeleteMethod(), delete.build(), KeyResponses.DELETE);
         }
 
         private Call<?, ?> conditional(List<Compare> conditions, TxnOperation.Builder write) {
-            return call(
-                    KvGrpc.getTxnMethod(),
-                    TxnRequest.newBuilder()
-                            .setContext(ofWrite())
-                            .setTxn(Txn.newBuilder().addAllCompares(conditions).addSuccess(write))
-                            .build(),
-                    KeyResponses.CONDITIONAL);
+            var txn = TxnRequest.newBuilder().setContext(ofWrite());
+            txn.getTxnBuilder().addAllCompares(conditions).addSuccess(write);
+            return call(KvGrpc.getTxnMethod(), txn.build(), KeyResponses.CONDITIONAL);
         }
 
         /** The compares for If-Match and If-None-Match. A key's ETag is its mod revision. */
@@ -198,34 +181,22 @@ final class KeyApi implements HttpApi {
 
         Call<?, ?> range() {
             KeyRange keys = keys();
-            return call(
-                    KvGrpc.getRangeMethod(),
-                    RangeRequest.newBuilder()
-                            .setContext(ofRead())
-                            .setStart(keys.getStart())
-                            .setEnd(keys.getEnd())
-                            .setLimit(query.number("limit").orElse(0L))
-                            .setContent(
-                                    query.choice("content", CONTENTS)
-                                            .orElse(RangeContent.RANGE_CONTENT_UNSPECIFIED))
-                            .build(),
-                    new KeyResponses.Pages());
+            var range = RangeRequest.newBuilder().setContext(ofRead());
+            range.setStart(keys.getStart()).setEnd(keys.getEnd());
+            query.number("limit").ifPresent(range::setLimit);
+            query.choice("content", CONTENTS).ifPresent(range::setContent);
+            return call(KvGrpc.getRangeMethod(), range.build(), new KeyResponses.Pages());
         }
 
         Call<?, ?> watch() {
             var watch =
-                    WatchRequest.newBuilder()
-                            .setContext(ofRead())
-                            .setProgressMs(PROGRESS_MILLIS)
-                            .setFromRevision(query.number("from_revision").orElse(0L))
-                            .setPrevious(
-                                    query.choice("previous", Map.of("true", true, "false", false))
-                                            .orElse(false));
+                    WatchRequest.newBuilder().setContext(ofRead()).setProgressMs(PROGRESS_MILLIS);
+            query.number("from_revision").ifPresent(watch::setFromRevision);
+            query.choice("previous", Map.of("true", true, "false", false))
+                    .ifPresent(watch::setPrevious);
             header("Last-Event-ID")
-                    .ifPresent(
-                            id ->
-                                    watch.setFromRevision(
-                                            Parameters.number("Last-Event-ID", id) + 1));
+                    .map(id -> Parameters.number("Last-Event-ID", id) + 1)
+                    .ifPresent(watch::setFromRevision);
             query.key("key").ifPresentOrElse(watch::setKey, () -> watch.setRange(keys()));
             return call(WatchGrpc.getWatchMethod(), watch.build(), new KeyResponses.Events());
         }
@@ -237,12 +208,9 @@ final class KeyApi implements HttpApi {
                             prefix -> range.setStart(prefix).setEnd(WireKeys.endOf(prefix)),
                             () -> query.key("end").ifPresent(range::setEnd));
             // Together with a prefix, a start key selects the next page.
+            Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
             query.key("start")
-                    .filter(
-                            start ->
-                                    Requests.bytes(start)
-                                                    .compareTo(Requests.bytes(range.getStart()))
-                                            > 0)
+                    .filter(start -> order.compare(start, range.getStart()) > 0)
                     .ifPresent(range::setStart);
             return range.build();
         }
@@ -266,19 +234,16 @@ final class KeyApi implements HttpApi {
             RequestContext.Builder context = context();
             replicas("w").ifPresent(w -> context.getQuorumBuilder().setW(w));
             header(KeyResponses.CONTEXT)
-                    .ifPresent(
-                            text -> {
-                                try {
-                                    context.getQuorumBuilder()
-                                            .setContext(
-                                                    ByteString.copyFrom(
-                                                            Base64.getDecoder().decode(text)));
-                                } catch (IllegalArgumentException malformed) {
-                                    throw HttpRefusal.invalid(
-                                            KeyResponses.CONTEXT + " is no valid base64");
-                                }
-                            });
+                    .ifPresent(text -> context.getQuorumBuilder().setContext(causalContext(text)));
             return context;
+        }
+
+        private static ByteString causalContext(String base64) {
+            try {
+                return ByteString.copyFrom(Base64.getDecoder().decode(base64));
+            } catch (IllegalArgumentException malformed) {
+                throw HttpRefusal.invalid(KeyResponses.CONTEXT + " is no valid base64");
+            }
         }
 
         private RequestContext.Builder context() {
@@ -287,20 +252,21 @@ final class KeyApi implements HttpApi {
                             .setKeyspace(Parameters.bytes(keyspace).toStringUtf8());
             replicas("r").ifPresent(r -> context.getQuorumBuilder().setR(r));
             header(KeyResponses.SESSION)
+                    .map(Translation::sessionToken)
                     .ifPresent(
-                            text -> {
-                                context.setLevel(ConsistencyLevel.SESSION);
-                                if (text.equals("new")) return;
-                                try {
-                                    context.setSessionToken(TokenText.decode(text));
-                                } catch (IllegalArgumentException malformed) {
-                                    throw HttpRefusal.invalid(
-                                            KeyResponses.SESSION
-                                                    + " is neither 'new' nor a token: "
-                                                    + malformed.getMessage());
-                                }
-                            });
+                            its -> context.setLevel(ConsistencyLevel.SESSION).setSessionToken(its));
             return context;
+        }
+
+        private static ByteString sessionToken(String text) {
+            try {
+                return text.equals("new") ? ByteString.EMPTY : TokenText.decode(text);
+            } catch (IllegalArgumentException malformed) {
+                throw HttpRefusal.invalid(
+                        KeyResponses.SESSION
+                                + " is neither 'new' nor a token: "
+                                + malformed.getMessage());
+            }
         }
 
         private Optional<Integer> replicas(String name) {

@@ -43,11 +43,8 @@ final class KeyResponses {
         if (!header.hasQuorum()) headers.set("Quorate-Revision", header.getRevision());
         if (!header.getSessionToken().isEmpty())
             headers.set(SESSION, TokenText.encode(header.getSessionToken()));
-        if (!header.getQuorum().getContext().isEmpty())
-            headers.set(
-                    CONTEXT,
-                    Base64.getEncoder()
-                            .encodeToString(header.getQuorum().getContext().toByteArray()));
+        byte[] context = header.getQuorum().getContext().toByteArray();
+        if (context.length > 0) headers.set(CONTEXT, Base64.getEncoder().encodeToString(context));
         return headers;
     }
 
@@ -85,11 +82,8 @@ final class KeyResponses {
     private static void fail(Status status, boolean isWrite, ResponseWriter out)
             throws IOException {
         ErrorDetail detail = detail(status, isWrite);
-        error(
-                HttpResponseStatus.valueOf(httpStatus(status, detail)),
-                status.getMessage(),
-                detail,
-                out);
+        var http = HttpResponseStatus.valueOf(httpStatus(status, detail));
+        error(http, status.getMessage(), detail, out);
     }
 
     /**
@@ -230,22 +224,13 @@ final class KeyResponses {
     private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
         ResponseHeader header = txn.getHeader();
         if (!txn.getResult().getSucceeded()) {
-            describe(
-                    error(
-                            HttpResponseStatus.PRECONDITION_FAILED,
-                            "the key is not as the condition says; not done",
-                            NOT_DONE,
-                            out),
-                    header);
+            String why = "the key is not as the condition says; not done";
+            describe(error(HttpResponseStatus.PRECONDITION_FAILED, why, NOT_DONE, out), header);
         } else if (txn.getResult().getResults(0).hasPut()) {
             put(PutResponse.newBuilder().setHeader(header).build(), out);
         } else {
-            delete(
-                    DeleteResponse.newBuilder()
-                            .setHeader(header)
-                            .setDeleted(txn.getResult().getResults(0).getDelete().getDeleted())
-                            .build(),
-                    out);
+            long deleted = txn.getResult().getResults(0).getDelete().getDeleted();
+            delete(DeleteResponse.newBuilder().setHeader(header).setDeleted(deleted).build(), out);
         }
     }
 

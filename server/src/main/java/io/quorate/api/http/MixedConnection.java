@@ -32,7 +32,10 @@ import java.util.function.Supplier;
 final class MixedConnection extends ChannelInboundHandlerAdapter {
 
     /** The limit on concurrent streams. A proxy opens another connection for more. */
-    static final int STREAMS_MAX = 256;
+    private static final int STREAMS_MAX = 256;
+
+    /** Added to a connection's flow-control window, so that a stalled stream blocks no other. */
+    static final int EXTRA_WINDOW_BYTES = 2 * STREAMS_MAX * Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
     /** The limit on headers. It fits an 8 KiB key with each byte escaped, and a session token. */
     private static final int HEADER_BYTES_MAX = 96 << 10;
@@ -80,11 +83,8 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        // Enlarge the connection's flow-control window, since a stalled stream keeps its share.
-        var _ =
-                context.writeAndFlush(
-                        new DefaultHttp2WindowUpdateFrame(
-                                2 * STREAMS_MAX * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
+
+        var _ = context.writeAndFlush(new DefaultHttp2WindowUpdateFrame(EXTRA_WINDOW_BYTES));
         tunnel.onGoAway(
                 () -> {
                     if (codec.connection().goAwaySent()) return;

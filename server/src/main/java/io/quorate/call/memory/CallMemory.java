@@ -61,7 +61,20 @@ public record CallMemory(
     /** The smallest budget, which still fits a few of the largest requests or responses. */
     private static final long BYTES_MIN = 4 << 20;
 
-    /** Whether more calls are open than allowed. */
+    /**
+     * The memory that clients' calls take at a moment. All numbers are 0 when no call is open.
+     *
+     * @param requestBytes the bytes of requests that have arrived and are not done
+     * @param responseBytes the bytes of responses in flight
+     * @param views the number of open snapshots of the store, which long reads hold
+     */
+    public record Stats(int open, long requestBytes, long responseBytes, int views) {}
+
+    public Stats stats() {
+        long requestBytes = requests.held() + unauthenticatedRequests.held();
+        return new Stats(calls.get(), requestBytes, responses.held(), reads.views().get());
+    }
+
     boolean hasTooManyCalls() {
         return calls.get() > callsMax;
     }

@@ -52,7 +52,6 @@ public final class CallMeter extends ServerStreamTracer {
         this.loop = loop;
     }
 
-    /** A factory that creates a meter for each call. */
     public static Factory factory(CallMemory memory, Executor loop) {
         return new Factory() {
             @Override

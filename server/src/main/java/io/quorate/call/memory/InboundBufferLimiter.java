@@ -63,7 +63,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
         List<OpenStream> ahead =
                 ports.stream()
                         .flatMap(port -> OpenStream.allOf(port).stream())
-                        .filter(open -> unrequestedBytes(open) > 0)
+                        .filter(this::hasSentAhead)
                         .toList();
         if (unrequestedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
@@ -78,20 +78,21 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
      */
     private void resetIfOverrun(List<OpenStream> ahead) {
         if (!budget.isOverrun()) return;
+        var order =
+                Comparator.comparing(OpenStream::hasPendingResponses)
+                        .thenComparingLong(this::unrequestedBytes);
         List<OpenStream> worstFirst =
-                ahead.stream()
-                        .filter(open -> unrequestedBytes(open) > 0)
-                        .sorted(
-                                Comparator.comparing(OpenStream::hasPendingResponses)
-                                        .thenComparingLong(this::unrequestedBytes)
-                                        .reversed())
-                        .toList();
+                ahead.stream().filter(this::hasSentAhead).sorted(order.reversed()).toList();
         long left = unrequestedBytes(worstFirst);
         for (OpenStream open : worstFirst) {
             if (left <= HARMLESS_BYTES) return;
             left -= unrequestedBytes(open);
             open.reset();
         }
+    }
+
+    private boolean hasSentAhead(OpenStream open) {
+        return unrequestedBytes(open) > 0;
     }
 
     private long unrequestedBytes(List<OpenStream> ahead) {

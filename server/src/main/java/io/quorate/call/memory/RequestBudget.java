@@ -51,17 +51,14 @@ public final class RequestBudget {
         return bytesMax;
     }
 
-    /** The bytes currently charged. */
     public long held() {
         return held.get();
     }
 
-    /** Counts a refused request. */
     public void countRefusal() {
         refused.increment();
     }
 
-    /** How many requests were refused. */
     public long refused() {
         return refused.sum();
     }
