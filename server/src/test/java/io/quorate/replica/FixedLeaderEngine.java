@@ -10,7 +10,6 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Proposal;
 import io.quorate.core.engine.RecoveredState;
@@ -50,7 +49,7 @@ final class FixedLeaderEngine implements Engine {
     private final NodeId self;
     private final NodeId leader;
     private final Members members;
-    private final Membership membership;
+    private final Quorums membership;
     private final TreeMap<Long, Entry> slots = new TreeMap<>();
     private final TreeMap<Long, SortedSet<NodeId>> holders = new TreeMap<>();
     private final TreeMap<Long, Long> slotOfTicket = new TreeMap<>();
@@ -188,7 +187,7 @@ final class FixedLeaderEngine implements Engine {
 
     private void holds(NodeId node, long index) {
         holders(index).add(node);
-        while (membership.isQuorum(Membership.Purpose.COMMIT, holders(chosen + 1))) chosen++;
+        while (membership.isQuorum(Quorums.Purpose.COMMIT, holders(chosen + 1))) chosen++;
     }
 
     private SortedSet<NodeId> holders(long index) {

@@ -6,7 +6,6 @@ import static io.quorate.core.directory.AvailabilityImpact.without;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.vote.Quorums;
 
@@ -124,11 +123,11 @@ public record GroupAvailability(
 
     private int needed(Collection<NodeId> of) {
         Members plain = Members.withoutAddresses(of, List.of());
-        Membership quorums =
+        Quorums quorums =
                 Quorums.of(new Members(plain.phase(), plain.members(), List.of(), writeQuorum));
         var some = new TreeSet<NodeId>();
         for (NodeId voter : of) {
-            if (!quorums.isQuorum(Membership.Purpose.ELECT, some)) some.add(voter);
+            if (!quorums.isQuorum(Quorums.Purpose.ELECT, some)) some.add(voter);
         }
         return some.size();
     }

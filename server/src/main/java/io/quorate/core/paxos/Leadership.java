@@ -6,12 +6,12 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Proposal;
 import io.quorate.core.engine.ReadRounds;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -5,12 +5,12 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.Refusal.InvalidChange;
 import io.quorate.core.engine.Refusal.InvalidChange.Problem;
 import io.quorate.core.engine.TransfereeOrder;
+import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Comparator;
 import java.util.Optional;
@@ -78,7 +78,7 @@ final class LeadershipTransfer {
         if (stage != Stage.NONE) return Optional.of(new Refusal.ChangeInProgress());
         if (to.isEmpty() || !couldElect(leadership))
             return Optional.of(new Refusal.TransferFailed(Optional.of(context.self)));
-        Membership quorums = roles.learner().quorums();
+        Quorums quorums = roles.learner().quorums();
         if (quorums.isVoter(to.get())) return Optional.empty();
         Problem problem = quorums.isLearner(to.get()) ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER;
         return Optional.of(new InvalidChange(problem, to));

@@ -6,11 +6,11 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.paxos.slot.Configuration;
 import io.quorate.core.paxos.slot.SlotWindow;
 import io.quorate.core.paxos.slot.StoredValue;
+import io.quorate.core.vote.Quorums;
 
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +102,7 @@ final class Learner {
         return configuration.members();
     }
 
-    Membership quorums() {
+    Quorums quorums() {
         return configuration.quorums();
     }
 

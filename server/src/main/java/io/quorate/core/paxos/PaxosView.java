@@ -6,7 +6,7 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
+import io.quorate.core.vote.Quorums;
 
 import java.util.Collections;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class PaxosView implements EngineView {
         if (proposer.leading().isPresent()) return EngineStatus.Role.LEADER;
         if (!proposer.isIdle()) return EngineStatus.Role.CANDIDATE;
         if (roles.repair().isUnderWay()) return EngineStatus.Role.MENDING;
-        Membership quorums = roles.learner().quorums();
+        Quorums quorums = roles.learner().quorums();
         if (quorums.isVoter(roles.context().self)) return EngineStatus.Role.FOLLOWER;
         return quorums.isLearner(roles.context().self)
                 ? EngineStatus.Role.LEARNER

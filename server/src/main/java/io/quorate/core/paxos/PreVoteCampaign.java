@@ -2,9 +2,9 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.paxos.message.PaxosMessage.Poll;
 import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Set;
 import java.util.TreeMap;

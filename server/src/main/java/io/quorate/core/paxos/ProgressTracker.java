@@ -1,7 +1,7 @@
 package io.quorate.core.paxos;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Collection;
 import java.util.Optional;

@@ -4,7 +4,6 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 import io.quorate.core.paxos.message.PaxosMessage.PollReply;
 import io.quorate.core.paxos.message.PaxosMessage.Promise;
@@ -14,6 +13,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Values;
 import io.quorate.core.paxos.slot.Configuration;
 import io.quorate.core.paxos.synod.Ballot;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.List;
 import java.util.Optional;

@@ -4,11 +4,11 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.paxos.slot.Configuration;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Optional;
 import java.util.Set;

@@ -4,7 +4,6 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.paxos.message.PaxosMessage.Prepare;
 import io.quorate.core.paxos.message.PaxosMessage.Promise;
 import io.quorate.core.paxos.message.PaxosMessage.Values;
@@ -18,6 +17,7 @@ import io.quorate.core.paxos.synod.Ballot;
 import io.quorate.core.paxos.synod.NoOpFiller;
 import io.quorate.core.paxos.synod.Synod;
 import io.quorate.core.paxos.synod.Vote;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

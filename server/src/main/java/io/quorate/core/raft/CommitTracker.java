@@ -5,7 +5,7 @@ import io.quorate.core.BudgetShare;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Arrays;
 import java.util.List;

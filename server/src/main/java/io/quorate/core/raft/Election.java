@@ -4,7 +4,6 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 import io.quorate.core.raft.RaftMessage.PreVote;
@@ -15,6 +14,7 @@ import io.quorate.core.raft.RaftMessage.Removed;
 import io.quorate.core.raft.RaftMessage.RequestVote;
 import io.quorate.core.raft.RaftMessage.RequestVoteReply;
 import io.quorate.core.raft.RaftMessage.TimeoutNow;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.List;
 import java.util.Optional;

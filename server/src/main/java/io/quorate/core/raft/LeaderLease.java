@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.ReadRounds;
+import io.quorate.core.vote.Quorums.Purpose;
 
 /**
  * The leader's lease (thesis 6.4.1). While a quorum has promised to elect nobody, reads need no

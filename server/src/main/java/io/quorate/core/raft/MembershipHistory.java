@@ -3,7 +3,6 @@ package io.quorate.core.raft;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.vote.Quorums;
 
 import java.util.ArrayDeque;
@@ -17,7 +16,7 @@ import java.util.Optional;
  */
 final class MembershipHistory {
 
-    private record Known(long index, Members members, Membership quorums) {}
+    private record Known(long index, Members members, Quorums quorums) {}
 
     private final ArrayDeque<Known> known = new ArrayDeque<>();
 
@@ -79,7 +78,7 @@ final class MembershipHistory {
         return known.peekLast().members();
     }
 
-    Membership quorums() {
+    Quorums quorums() {
         return known.peekLast().quorums();
     }
 
@@ -98,7 +97,7 @@ final class MembershipHistory {
      * happen. It is committed, whether or not this server knows it, because a change is appended
      * only when the one before it is committed.
      */
-    Optional<Membership> previous() {
+    Optional<Quorums> previous() {
         if (!isUncommitted()) return Optional.empty();
         Iterator<Known> fromLast = known.descendingIterator();
         fromLast.next();

@@ -10,8 +10,8 @@ import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.vote.Quorums;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +152,7 @@ final class RaftState {
     }
 
     /** The sets of nodes that decide, by the last membership in the log. */
-    Membership membership() {
+    Quorums membership() {
         return memberships.quorums();
     }
 

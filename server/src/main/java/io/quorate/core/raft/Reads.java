@@ -4,11 +4,11 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.FollowerReads;
 import io.quorate.core.engine.LocalRead;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.ReadRounds;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.raft.RaftMessage.ReadIndex;
 import io.quorate.core.raft.RaftMessage.ReadIndexReply;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.OptionalLong;
 

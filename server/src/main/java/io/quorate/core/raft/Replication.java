@@ -8,9 +8,9 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Collection;
 import java.util.List;

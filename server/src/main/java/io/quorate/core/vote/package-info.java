@@ -1,5 +1,4 @@
 /**
- * The arithmetic of majorities, as pure functions of a set of members. It knows {@code Membership}
- * of the engines' contract, and no engine.
+ * Which sets of nodes form a quorum under a membership. This package must not know Raft or Paxos.
  */
 package io.quorate.core.vote;

@@ -8,7 +8,6 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.vote.Quorums;
 
 import java.util.ArrayList;
@@ -249,6 +248,6 @@ final class SafetyProperties {
     }
 
     private static boolean isQuorum(Members members, TreeSet<NodeId> holders) {
-        return Quorums.of(members).isQuorum(Membership.Purpose.COMMIT, holders);
+        return Quorums.of(members).isQuorum(Quorums.Purpose.COMMIT, holders);
     }
 }

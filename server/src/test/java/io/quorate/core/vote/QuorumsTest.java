@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -40,7 +41,13 @@ class QuorumsTest {
         return addresses;
     }
 
-    private static void assertQuorum(boolean expected, Membership membership, int bits) {
+    private static Quorums joint(
+            SortedSet<NodeId> oldVoters, SortedSet<NodeId> newVoters, SortedSet<NodeId> learners) {
+        var target = new TargetMembership(withoutAddress(newVoters), withoutAddress(learners));
+        return Quorums.of(Members.withoutAddresses(oldVoters, learners).towards(target).joint());
+    }
+
+    private static void assertQuorum(boolean expected, Quorums membership, int bits) {
         for (Purpose purpose : Purpose.values()) {
             assertEquals(
                     expected,
@@ -54,7 +61,7 @@ class QuorumsTest {
     void aQuorumIsMoreThanHalfOfTheVoters() {
         for (int size = 1; size <= 9; size++) {
             int voters = (1 << size) - 1;
-            Membership membership = MajorityMembership.ofVoters(nodes(voters));
+            Quorums membership = Quorums.of(Members.withoutAddresses(nodes(voters), List.of()));
             for (int present = 0; present < 1 << 9; present++) {
                 assertQuorum(2 * Integer.bitCount(present & voters) > size, membership, present);
             }
@@ -66,8 +73,7 @@ class QuorumsTest {
     void aJointQuorumIsOneOfEachHalfByItself() {
         for (int oldVoters = 1; oldVoters < 1 << 5; oldVoters++) {
             for (int newVoters = 1; newVoters < 1 << 5; newVoters++) {
-                var membership =
-                        new JointMembership(nodes(oldVoters), nodes(newVoters), nodes(1 << 8));
+                var membership = joint(nodes(oldVoters), nodes(newVoters), nodes(1 << 8));
                 for (int present = 0; present < 1 << 5; present++) {
                     boolean isQuorum =
                             isMajority(present, oldVoters) && isMajority(present, newVoters);
@@ -89,8 +95,7 @@ class QuorumsTest {
             for (int newSize = 1; newSize <= 9; newSize++) {
                 int oldVoters = (1 << oldSize) - 1;
                 int newVoters = ((1 << newSize) - 1) << (9 - newSize);
-                var membership =
-                        new JointMembership(nodes(oldVoters), nodes(newVoters), new TreeSet<>());
+                var membership = joint(nodes(oldVoters), nodes(newVoters), new TreeSet<>());
                 assertQuorum(true, membership, oldVoters | newVoters);
                 assertQuorum(isMajority(oldVoters, newVoters), membership, oldVoters);
                 assertQuorum(isMajority(newVoters, oldVoters), membership, newVoters);
@@ -101,7 +106,7 @@ class QuorumsTest {
 
     @Test
     void learnersNeverCount() {
-        var membership = new MajorityMembership(nodes(0b00111), nodes(0b11000));
+        var membership = Quorums.of(Members.withoutAddresses(nodes(0b00111), nodes(0b11000)));
         assertQuorum(false, membership, 0b11001);
         assertQuorum(true, membership, 0b00011);
         assertFalse(membership.isVoter(n(4)));
@@ -145,7 +150,7 @@ class QuorumsTest {
         }
     }
 
-    private static void assertIntersect(Membership one, Membership other) {
+    private static void assertIntersect(Quorums one, Quorums other) {
         for (int a = 0; a < 1 << 4; a++) {
             // Whoever is not in the one set is in the other: they share nobody.
             boolean both =
@@ -162,8 +167,9 @@ class QuorumsTest {
 
     @Test
     void aVoterIsNoLearner() {
+        Member voter = Members.withoutAddresses(nodes(0b10), List.of()).members().getFirst();
+        Member learner = Members.withoutAddresses(nodes(0b01), nodes(0b10)).members().getLast();
         assertThrows(
-                IllegalArgumentException.class,
-                () -> new MajorityMembership(nodes(0b11), nodes(0b10)));
+                IllegalArgumentException.class, () -> Members.NONE.with(List.of(voter, learner)));
     }
 }

@@ -6,9 +6,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 import io.quorate.simulation.world.CoverageCounts;
 import io.quorate.simulation.world.RequiredQuorums;
 import io.quorate.simulation.world.Situation;
@@ -27,7 +26,7 @@ import java.util.TreeSet;
 final class ChosenValues {
 
     /** The members that decide the slots above one; 0 for the first members. */
-    record Era(long slot, Members members, Membership quorums) {
+    record Era(long slot, Members members, Quorums quorums) {
         Era(long slot, Members members) {
             this(slot, members, Quorums.of(members));
         }

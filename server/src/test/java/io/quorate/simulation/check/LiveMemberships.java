@@ -4,9 +4,8 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 import io.quorate.simulation.world.CoverageCounts;
 import io.quorate.simulation.world.RequiredQuorums;
 
@@ -100,8 +99,8 @@ final class LiveMemberships implements RequiredQuorums {
     private void requireIntersections(Members added) {
         for (Members other : distinct()) {
             if (!intersecting.add(new Pair(added, other))) continue;
-            Membership quorums = Quorums.of(added);
-            Membership others = Quorums.of(other);
+            Quorums quorums = Quorums.of(added);
+            Quorums others = Quorums.of(other);
             List<NodeId> voters = voters(added, other);
             for (int half = 0; half < 1 << voters.size(); half++) {
                 Set<NodeId> one = new TreeSet<>();

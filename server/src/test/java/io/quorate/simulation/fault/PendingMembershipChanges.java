@@ -2,9 +2,9 @@ package io.quorate.simulation.fault;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 import io.quorate.simulation.node.SimulatedHost;
 
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.quorate.simulation.world;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.List;
 import java.util.Set;

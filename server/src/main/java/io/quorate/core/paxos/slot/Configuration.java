@@ -3,7 +3,6 @@ package io.quorate.core.paxos.slot;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
 import io.quorate.core.vote.Quorums;
 
 /**
@@ -13,7 +12,7 @@ import io.quorate.core.vote.Quorums;
  * @param slot the slot of its entry, or a later one if the node knows it only from the state
  *     machine
  */
-public record Configuration(long slot, Members members, Membership quorums) {
+public record Configuration(long slot, Members members, Quorums quorums) {
 
     public Configuration(long slot, Members members) {
         this(slot, members, Quorums.of(members));

@@ -1,8 +1,8 @@
 package io.quorate.core.paxos.synod;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class Synod {
     }
 
     /** A value is chosen when a quorum has accepted it in one and the same ballot. */
-    public static boolean isChosen(Membership quorums, Set<NodeId> acceptedInOneBallot) {
+    public static boolean isChosen(Quorums quorums, Set<NodeId> acceptedInOneBallot) {
         return quorums.isQuorum(Purpose.COMMIT, acceptedInOneBallot);
     }
 }

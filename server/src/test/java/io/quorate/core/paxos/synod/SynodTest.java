@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.vote.Quorums;
+import io.quorate.core.vote.Quorums.Purpose;
 
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +28,7 @@ class SynodTest {
     private final Map<NodeId, Vote> votes = new TreeMap<>();
     private final Map<Long, Vote> proposals = new TreeMap<>();
     private final Map<Long, Set<NodeId>> acceptors = new TreeMap<>();
-    private final Membership quorums =
-            Quorums.of(Members.withoutAddresses(nodes("abc"), List.of()));
+    private final Quorums quorums = Quorums.of(Members.withoutAddresses(nodes("abc"), List.of()));
 
     @Test
     void aProposerThatFailsAfterItsPromisesBindsNobody() {
