@@ -17,11 +17,11 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
-import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.OpenSlots;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.v1.ClusterGrpc;
@@ -145,7 +145,7 @@ final class OtherEngineTest {
                         config.id(),
                         config.consensus(),
                         storage.first().recovered(),
-                        LogMemory.defaults());
+                        EngineValues.memory());
         storage.journal().close();
         storage.close();
         assertEquals(3, engine.status().commitIndex());

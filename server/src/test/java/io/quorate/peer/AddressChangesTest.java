@@ -3,8 +3,8 @@ package io.quorate.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange.Readdress;
 import io.quorate.replica.api.InFlightStats;
@@ -46,7 +46,7 @@ final class AddressChangesTest {
         @Override
         public ReplicaStatus status() {
             var engine =
-                    new EngineStatus(
+                    EngineValues.status(
                             role,
                             1,
                             Optional.empty(),

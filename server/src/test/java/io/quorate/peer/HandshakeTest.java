@@ -7,6 +7,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Member.Suffrage;
 import io.quorate.core.engine.Members;
@@ -52,7 +53,7 @@ final class HandshakeTest {
         var n1 = new Member(N1, "h:1", OptionalLong.of(11), Suffrage.VOTER, Suffrage.VOTER);
         var n2 = new Member(N2, "h:2", n2s, Suffrage.VOTER, Suffrage.VOTER);
         var members = new Members(Phase.SETTLED, List.of(n1, n2), List.of(new NodeId("n9")));
-        return new EngineStatus(
+        return EngineValues.status(
                 Role.FOLLOWER, 1, Optional.of(N2), index, 5, new TreeMap<>(), members, 5);
     }
 

@@ -8,8 +8,8 @@ import io.grpc.util.MutableHandlerRegistry;
 import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange.Readdress;
 import io.quorate.peer.codec.PeerCodecs;
@@ -112,7 +112,8 @@ final class PeerDiscoveryTest {
         @Override
         public ReplicaStatus status() {
             var engine =
-                    new EngineStatus(role, 1, Optional.of(N1), 0, 0, new TreeMap<>(), Members.NONE);
+                    EngineValues.status(
+                            role, 1, Optional.of(N1), 0, 0, new TreeMap<>(), Members.NONE);
             return new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE);
         }
 

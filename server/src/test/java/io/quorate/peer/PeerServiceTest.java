@@ -12,6 +12,7 @@ import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.codec.PeerCodecs;
 import io.quorate.peer.v1.PeerFrame;
@@ -70,7 +71,7 @@ final class PeerServiceTest {
 
     private static GrpcPeers peers(NodeId self, long incarnation, DataDirStatus footing) {
         var status =
-                new EngineStatus(
+                EngineValues.status(
                         EngineStatus.Role.FOLLOWER,
                         1,
                         Optional.empty(),

@@ -11,9 +11,11 @@ import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftConfigs;
 import io.quorate.core.raft.RaftEngine;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.replica.api.Failure;
@@ -44,7 +46,8 @@ class CorruptionReplicaTest {
 
     static Engine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
-        return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
+        return new RaftEngine(
+                RaftConfig.defaults(), self, recovered, random, EngineValues.memory());
     }
 
     /** An engine that holds little of its log in memory. */
@@ -63,7 +66,12 @@ class CorruptionReplicaTest {
                         usual.readsWaitingMax(),
                         usual.readRoundsMax());
         var random = new SplittableRandom(self.hashCode());
-        return new RaftEngine(RaftConfig.defaults().with(small), self, recovered, random);
+        return new RaftEngine(
+                RaftConfigs.withBounds(RaftConfig.defaults(), small),
+                self,
+                recovered,
+                random,
+                EngineValues.memory());
     }
 
     private static ReplicaCluster cluster(int size, DigestLimits digests) {

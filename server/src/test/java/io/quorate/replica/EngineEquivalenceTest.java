@@ -9,7 +9,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.EngineKind;
-import io.quorate.core.engine.LogMemory;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
@@ -78,7 +78,7 @@ class EngineEquivalenceTest {
                                             self,
                                             found,
                                             random.split(),
-                                            LogMemory.defaults()));
+                                            EngineValues.memory()));
             cluster.disturb(
                     _ ->
                             switch (random.nextInt(30)) {

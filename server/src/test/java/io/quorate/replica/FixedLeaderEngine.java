@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
@@ -214,7 +215,7 @@ final class FixedLeaderEngine implements Engine {
 
     @Override
     public EngineStatus status() {
-        return new EngineStatus(
+        return EngineValues.status(
                 isLeader() ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER,
                 ROUND,
                 Optional.of(leader),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
@@ -26,7 +27,8 @@ final class LargeResponsesReplicaTest {
 
     private static RaftEngine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
-        return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
+        return new RaftEngine(
+                RaftConfig.defaults(), self, recovered, random, EngineValues.memory());
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.TxnPart;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
@@ -56,7 +57,8 @@ final class LockWaitReplicaTest {
                                 RaftConfig.defaults(),
                                 self,
                                 recovered,
-                                new SplittableRandom(self.hashCode())));
+                                new SplittableRandom(self.hashCode()),
+                                EngineValues.memory()));
     }
 
     private static Command.Put put(String key, String value) {

@@ -15,6 +15,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
@@ -38,7 +39,8 @@ final class LogTimeReplicaTest {
 
     private static RaftEngine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
-        return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
+        return new RaftEngine(
+                RaftConfig.defaults(), self, recovered, random, EngineValues.memory());
     }
 
     @Test

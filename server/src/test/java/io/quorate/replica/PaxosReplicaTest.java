@@ -11,7 +11,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
-import io.quorate.core.engine.LogMemory;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 import io.quorate.core.raft.RaftConfig;
@@ -35,7 +35,7 @@ final class PaxosReplicaTest extends ElectingReplicaContract {
                 self,
                 recovered,
                 random,
-                LogMemory.defaults());
+                EngineValues.memory());
     }
 
     @Test

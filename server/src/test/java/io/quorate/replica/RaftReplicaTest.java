@@ -7,6 +7,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
@@ -25,7 +26,8 @@ final class RaftReplicaTest extends ElectingReplicaContract {
     @Override
     Engine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
-        return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
+        return new RaftEngine(
+                RaftConfig.defaults(), self, recovered, random, EngineValues.memory());
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
@@ -56,7 +57,8 @@ final class RightsReplicaTest {
                                 RaftConfig.defaults(),
                                 self,
                                 recovered,
-                                new SplittableRandom(self.hashCode())));
+                                new SplittableRandom(self.hashCode()),
+                                EngineValues.memory()));
     }
 
     private static ReplicaCluster withRights(Accounts accounts) {

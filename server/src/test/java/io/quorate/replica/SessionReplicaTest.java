@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
@@ -34,7 +35,8 @@ final class SessionReplicaTest {
 
     private static RaftEngine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
-        return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
+        return new RaftEngine(
+                RaftConfig.defaults(), self, recovered, random, EngineValues.memory());
     }
 
     private static ReplicaMember followerOf(ReplicaCluster cluster) {

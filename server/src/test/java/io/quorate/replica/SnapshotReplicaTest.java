@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftConfigs;
 import io.quorate.core.raft.RaftEngine;
 import io.quorate.replica.snapshot.SnapshotEvent;
 import io.quorate.replica.snapshot.SnapshotLimits;
@@ -41,8 +43,8 @@ class SnapshotReplicaTest {
                         4_000,
                         usual.readsWaitingMax(),
                         usual.readRoundsMax());
-        RaftConfig config = RaftConfig.defaults().with(bounds);
-        return new RaftEngine(config, self, recovered, random);
+        RaftConfig config = RaftConfigs.withBounds(RaftConfig.defaults(), bounds);
+        return new RaftEngine(config, self, recovered, random, EngineValues.memory());
     }
 
     static SnapshotLimits snapshots(long bytesPerSecond) {

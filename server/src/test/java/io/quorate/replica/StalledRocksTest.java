@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.rocks.RocksStalls;
 import io.quorate.adapter.rocks.RocksStore;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
 
@@ -64,6 +65,7 @@ final class StalledRocksTest {
                                 RaftConfig.defaults(),
                                 self,
                                 recovered,
-                                new SplittableRandom(self.hashCode())));
+                                new SplittableRandom(self.hashCode()),
+                                EngineValues.memory()));
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftConfig.ReadLease;
+import io.quorate.core.raft.RaftConfigs;
 import io.quorate.replica.ReplicaLimits;
 import io.quorate.replica.digest.DigestLimits;
 import io.quorate.replica.history.HistoryLimits;
@@ -294,7 +295,8 @@ public record SwarmConfig(
             SplittableRandom random, Map<FaultKind, Long> faults, RaftConfig usual) {
         boolean isNarrow = faults.containsKey(FaultKind.SHORT_LEADERSHIPS) && random.nextInt(4) > 0;
         if (random.nextInt(5) < 2 && !isNarrow) return usual;
-        return usual.with(
+        return RaftConfigs.withBounds(
+                usual,
                 new RaftConfig.Bounds(
                         isNarrow ? 1 : 1 + random.nextInt(6),
                         (int) Randomness.logarithmic(random, 300, 100_000),

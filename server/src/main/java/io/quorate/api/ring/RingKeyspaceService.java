@@ -145,7 +145,11 @@ public final class RingKeyspaceService implements BindableService {
         ring.checkServes(request.getName());
         replies.submit(
                 new RingRequest.Repair(
-                        new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE)),
+                        new RingRequest.Options(
+                                OptionalInt.empty(),
+                                0,
+                                RingSession.NONE,
+                                RingRequest.SESSION_WAIT_NANOS)),
                 RingReply.Compared.class,
                 call,
                 () -> {},

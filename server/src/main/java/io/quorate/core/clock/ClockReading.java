@@ -20,11 +20,6 @@ public record ClockReading(
         latestMillis = Math.max(0, latestMillis);
     }
 
-    /** The reading of a clock that is assumed to be exact. */
-    public static ClockReading trusted(long millis) {
-        return new ClockReading(millis, millis, millis, millis);
-    }
-
     /** The reading of a node that has no other clock to check its own against. */
     public static ClockReading unchecked(long millis) {
         return new ClockReading(millis, millis, 0, millis);

@@ -5,7 +5,9 @@ import static io.quorate.core.directory.AvailabilityImpact.remark;
 import static io.quorate.core.directory.AvailabilityImpact.without;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Members.Phase;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.vote.Quorums;
 
@@ -122,9 +124,8 @@ public record GroupAvailability(
     }
 
     private int needed(Collection<NodeId> of) {
-        Members plain = Members.withoutAddresses(of, List.of());
-        Quorums quorums =
-                Quorums.of(new Members(plain.phase(), plain.members(), List.of(), writeQuorum));
+        List<Member> members = Members.withoutAddresses(of, List.of()).members();
+        var quorums = Quorums.of(new Members(Phase.SETTLED, members, List.of(), writeQuorum, 0, 0));
         var some = new TreeSet<NodeId>();
         for (NodeId voter : of) {
             if (!quorums.isQuorum(Quorums.Purpose.ELECT, some)) some.add(voter);

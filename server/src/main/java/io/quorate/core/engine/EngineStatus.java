@@ -34,41 +34,6 @@ public record EngineStatus(
         OpenSlots openSlots)
         implements EngineView {
 
-    /** The status of an engine whose log grows in order, and ends in its current term. */
-    public EngineStatus(
-            Role role,
-            long round,
-            Optional<NodeId> leader,
-            long commitIndex,
-            long lastIndex,
-            SortedMap<NodeId, Long> matchIndexes,
-            Members members,
-            long membersIndex) {
-        this(
-                role,
-                round,
-                leader,
-                commitIndex,
-                lastIndex,
-                round,
-                matchIndexes,
-                members,
-                membersIndex,
-                OpenSlots.NONE);
-    }
-
-    /** The status of an engine whose membership never changes. */
-    public EngineStatus(
-            Role role,
-            long round,
-            Optional<NodeId> leader,
-            long commitIndex,
-            long lastIndex,
-            SortedMap<NodeId, Long> matchIndexes,
-            Members members) {
-        this(role, round, leader, commitIndex, lastIndex, matchIndexes, members, 0);
-    }
-
     /** The roles of a node, in terms that fit every engine. */
     public enum Role {
         LEADER,

@@ -13,14 +13,6 @@ import io.quorate.core.PeerBudgetShares;
  */
 public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetShares inflight) {
 
-    /** Budgets for a standalone engine. One stalled group cannot use up all of the memory. */
-    public static LogMemory defaults() {
-        return new LogMemory(
-                BudgetShare.of(80L << 20),
-                BudgetShare.of(16L << 20),
-                PeerBudgetShares.of(8L << 20));
-    }
-
     /** Empty shares of the same budgets, for another engine of the same node. */
     public LogMemory newShares() {
         return new LogMemory(unapplied.newShare(), cached.newShare(), inflight.newShares());

@@ -95,14 +95,9 @@ public record Members(
         require(members.isEmpty() ? phase == Phase.SETTLED : hasVoters, "there is no voter");
     }
 
-    /** A membership that has had no switchover and no site promotion. */
-    public Members(Phase phase, List<Member> members, List<NodeId> removed, int writeQuorum) {
-        this(phase, members, removed, writeQuorum, 0, 0);
-    }
-
-    /** A membership whose write quorum is a majority. */
+    /** A membership with a majority as its write quorum, and no switchover or promotion so far. */
     public Members(Phase phase, List<Member> members, List<NodeId> removed) {
-        this(phase, members, removed, MAJORITY);
+        this(phase, members, removed, MAJORITY, 0, 0);
     }
 
     private static void require(boolean holds, String rule) {

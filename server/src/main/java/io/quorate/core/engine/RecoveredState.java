@@ -33,53 +33,19 @@ public record RecoveredState(
 
     /** A node that starts for the first time. */
     public static final RecoveredState NOTHING =
-            new RecoveredState(HardState.NONE, LogId.NONE, List.of());
-
-    /**
-     * A state whose log entries (the tail) continue from the last applied entry (the base). {@link
-     * #withMembers} adds the members.
-     */
-    public RecoveredState(HardState hardState, LogId base, List<Entry> tail) {
-        this(hardState, base, tail, true);
-    }
-
-    /**
-     * A state whose log entries (the tail) may not continue from the last applied entry (the base),
-     * because a snapshot was installed.
-     */
-    public RecoveredState(HardState hardState, LogId base, List<Entry> tail, boolean tailFollows) {
-        this(
-                hardState,
-                base,
-                Members.NONE,
-                SkippedEntries.NOTHING,
-                tail,
-                tailFollows,
-                Optional.empty(),
-                AcceptedRounds.NONE);
-    }
+            new RecoveredState(
+                    HardState.NONE,
+                    LogId.NONE,
+                    Members.NONE,
+                    SkippedEntries.NOTHING,
+                    List.of(),
+                    true,
+                    Optional.empty(),
+                    AcceptedRounds.NONE);
 
     /** A copy with this membership as of the base (the last applied entry). */
     public RecoveredState withMembers(Members atBase) {
         return new RecoveredState(
                 hardState, base, atBase, skipped, tail, tailFollows, hole, acceptedRounds);
-    }
-
-    /** A copy with this hole in the journal, or with none. */
-    public RecoveredState withHole(Optional<JournalHole> lost) {
-        return new RecoveredState(
-                hardState, base, members, skipped, tail, tailFollows, lost, acceptedRounds);
-    }
-
-    /** A copy with these skipped entries between the base and the tail. */
-    public RecoveredState withSkipped(SkippedEntries more) {
-        return new RecoveredState(
-                hardState, base, members, more, tail, tailFollows, hole, acceptedRounds);
-    }
-
-    /** A copy with this commit index and these accepted rounds. */
-    public RecoveredState with(AcceptedRounds known) {
-        return new RecoveredState(
-                hardState, base, members, skipped, tail, tailFollows, hole, known);
     }
 }

@@ -31,15 +31,9 @@ public record TargetMembership(
         learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
     }
 
-    /** A target membership that is not a switchover to another site. */
-    public TargetMembership(
-            SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners, int writeQuorum) {
-        this(voters, learners, writeQuorum, 0);
-    }
-
-    /** A target membership whose write quorum is a majority. */
+    /** A target with a majority as its write quorum, which is not a switchover to another site. */
     public TargetMembership(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
-        this(voters, learners, Members.MAJORITY);
+        this(voters, learners, Members.MAJORITY, 0);
     }
 
     /** The ids of all voters and learners. */

@@ -136,19 +136,6 @@ public record RaftConfig(
                 readLease);
     }
 
-    /** The same configuration with other limits. */
-    public RaftConfig with(Bounds others) {
-        return new RaftConfig(
-                electionTimeoutNanos,
-                heartbeatNanos,
-                commitNoticeNanos,
-                retransmitNanos,
-                closedDelayMinNanos,
-                closedDelayMaxNanos,
-                others,
-                readLease);
-    }
-
     /** A copy with lease reads turned on or off. */
     public RaftConfig with(ReadLease lease) {
         return new RaftConfig(

@@ -58,12 +58,6 @@ public final class RaftEngine implements Engine {
     private final ProposalAppender appender;
     private boolean isStarted;
 
-    /** Creates a standalone engine, with the default memory budgets. */
-    public RaftEngine(
-            RaftConfig config, NodeId self, RecoveredState recovered, RandomGenerator random) {
-        this(config, self, recovered, random, LogMemory.defaults());
-    }
-
     /**
      * @param self the server's own id; a server that is no member waits to be added
      * @param recovered what is on its disk, and the members at its base

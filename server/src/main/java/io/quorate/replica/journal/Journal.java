@@ -7,6 +7,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.SkippedEntries;
 
@@ -145,13 +146,17 @@ public final class Journal implements AutoCloseable {
         var firstRecord =
                 new GroupAppend(GroupId.FIRST, List.of(new JournalRecord.Promised(HardState.NONE)));
         if (isBlank && groups.markVerified(group)) write(List.of(firstRecord));
-        return new RecoveredState(log.promise(), base, tail.entries(), follows)
-                .with(log.acceptances())
-                .withSkipped(
-                        follows || log.learned().isPresent()
-                                ? tail.skipped()
-                                : SkippedEntries.NOTHING)
-                .withHole(log.hole());
+        SkippedEntries skipped =
+                follows || log.learned().isPresent() ? tail.skipped() : SkippedEntries.NOTHING;
+        return new RecoveredState(
+                log.promise(),
+                base,
+                Members.NONE,
+                skipped,
+                tail.entries(),
+                follows,
+                log.hole(),
+                log.acceptances());
     }
 
     /** Appends the records of these groups, and fsyncs them. */

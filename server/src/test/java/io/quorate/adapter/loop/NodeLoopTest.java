@@ -19,6 +19,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
@@ -96,7 +97,7 @@ class NodeLoopTest {
 
         @Override
         public EngineStatus status() {
-            return new EngineStatus(
+            return EngineValues.status(
                     EngineStatus.Role.FOLLOWER,
                     steps.get(),
                     Optional.empty(),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.api.InFlightStats;
@@ -282,7 +282,7 @@ class NodeMetricsTest {
 
     private NodeSample follower() {
         var engine =
-                new EngineStatus(
+                EngineValues.status(
                         Role.FOLLOWER, 3, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
         var replica = new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE);
         return reading(replica);
@@ -291,7 +291,8 @@ class NodeMetricsTest {
     private NodeSample leader() {
         var matched = new TreeMap<>(Map.of(N2, 100L, N3, 60L));
         var engine =
-                new EngineStatus(Role.LEADER, 7, Optional.of(N1), 90, 100, matched, Members.NONE);
+                EngineValues.status(
+                        Role.LEADER, 7, Optional.of(N1), 90, 100, matched, Members.NONE);
         var underway =
                 new InFlightStats(
                         3,

@@ -18,6 +18,7 @@ import io.quorate.api.group.ServiceFixture;
 import io.quorate.auth.RightsSync;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
@@ -69,7 +70,7 @@ final class EtcdCallTest {
 
     private EtcdNode node() {
         var engine =
-                new EngineStatus(
+                EngineValues.status(
                         EngineStatus.Role.FOLLOWER,
                         3,
                         Optional.empty(),

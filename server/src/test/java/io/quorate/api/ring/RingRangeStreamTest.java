@@ -12,8 +12,8 @@ import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
 import io.quorate.core.dynamo.api.RingReply;
-import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
@@ -76,7 +76,7 @@ class RingRangeStreamTest {
 
     private FakeCall<RangeResponse> range() {
         var call = new FakeCall<RangeResponse>();
-        var terms = new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE);
+        var terms = RingValues.options(OptionalInt.empty(), 0, RingSession.NONE);
         var asked =
                 new RingRequestOptions(
                         RequestContext.getDefaultInstance(), Optional.empty(), terms);

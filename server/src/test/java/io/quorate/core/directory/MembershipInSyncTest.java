@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ final class MembershipInSyncTest {
 
     private static boolean hasArrived(Members members, long membersIndex) {
         var status =
-                new EngineStatus(
+                EngineValues.status(
                         EngineStatus.Role.LEADER,
                         1,
                         Optional.empty(),

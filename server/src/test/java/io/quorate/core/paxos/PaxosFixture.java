@@ -6,12 +6,12 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.JournalHole;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
@@ -133,7 +133,8 @@ public final class PaxosFixture {
         try {
             journal = Journal.open(disk, JOURNAL);
             RecoveredState found =
-                    journal.recovered(GroupId.FIRST, base).withMembers(first).withHole(hole);
+                    EngineValues.withHole(
+                            journal.recovered(GroupId.FIRST, base).withMembers(first), hole);
             engine =
                     EngineFactory.create(
                             kind,
@@ -141,7 +142,7 @@ public final class PaxosFixture {
                             id,
                             found,
                             new SplittableRandom(id.hashCode()),
-                            LogMemory.defaults());
+                            EngineValues.memory());
         } catch (IOException | JournalCorruptException | JournalVersionException failed) {
             throw new AssertionError(failed);
         }

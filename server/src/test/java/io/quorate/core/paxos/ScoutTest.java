@@ -132,7 +132,8 @@ class ScoutTest {
         var node =
                 PaxosFixture.of(
                         RaftConfig.defaults(),
-                        new Members(Members.Phase.SETTLED, voters(5).members(), List.of(), 2));
+                        new Members(
+                                Members.Phase.SETTLED, voters(5).members(), List.of(), 2, 0, 0));
         long round = node.campaigns();
         node.receives(2, promise(round));
         node.receives(3, promise(round));

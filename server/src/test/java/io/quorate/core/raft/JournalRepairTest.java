@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalHole;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftMessage.PreVote;
 import io.quorate.core.raft.RaftMessage.RequestVote;
 import io.quorate.core.raft.RaftMessage.TimeoutNow;
@@ -31,8 +31,9 @@ class JournalRepairTest {
 
     private static RaftFixture restarted(HardState promise, long... entryTerms) {
         return RaftFixture.restarted(
-                new RecoveredState(promise, LogId.NONE, entries(0, entryTerms))
-                        .withHole(Optional.of(new JournalHole(4))));
+                EngineValues.withHole(
+                        EngineValues.recovered(promise, LogId.NONE, entries(0, entryTerms)),
+                        Optional.of(new JournalHole(4))));
     }
 
     /** Whatever it may have promised in the terms up to the hole's, it promises there no more. */

@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.Input;
@@ -35,7 +36,7 @@ final class RaftFixture {
     static final long MILLISECOND = 1_000_000;
 
     /** The shares of another group on the same node. */
-    final LogMemory neighbour = LogMemory.defaults();
+    final LogMemory neighbour = EngineValues.memory();
 
     private final RaftEngine engine;
     private long nowNanos;
@@ -98,14 +99,18 @@ final class RaftFixture {
     /** One whose clock begins an hour below zero, as {@link System#nanoTime} may. */
     static RaftFixture belowZero(RaftConfig config, long term) {
         var promise = new HardState(term, Optional.empty(), config.electionTimeoutNanos());
-        var recovered = new RecoveredState(promise, LogId.NONE, List.of());
+        var recovered = EngineValues.recovered(promise, LogId.NONE, List.of());
         return new RaftFixture(3, 0, 1, config, recovered, -3_600_000 * MILLISECOND);
     }
 
     /** One that starts with these settings, and this promise on its disk. */
     static RaftFixture started(RaftConfig config, HardState promise, long... entryTerms) {
         return new RaftFixture(
-                3, 0, 1, config, new RecoveredState(promise, LogId.NONE, entries(0, entryTerms)));
+                3,
+                0,
+                1,
+                config,
+                EngineValues.recovered(promise, LogId.NONE, entries(0, entryTerms)));
     }
 
     /** n1 of three, which leads in this term with a durable no-op after the given entries. */
@@ -116,7 +121,11 @@ final class RaftFixture {
     /** Restarts from what a server had made durable, its state machine from an applied entry. */
     static RaftFixture restarted(HardState promise, LogId base, Entry... tail) {
         return new RaftFixture(
-                3, 0, 1, RaftConfig.defaults(), new RecoveredState(promise, base, List.of(tail)));
+                3,
+                0,
+                1,
+                RaftConfig.defaults(),
+                EngineValues.recovered(promise, base, List.of(tail)));
     }
 
     /** Restarts from what a journal and a state machine gave. */
@@ -130,7 +139,7 @@ final class RaftFixture {
     }
 
     private static RecoveredState recovered(long term, long... entryTerms) {
-        return new RecoveredState(
+        return EngineValues.recovered(
                 new HardState(term, Optional.empty()), LogId.NONE, entries(0, entryTerms));
     }
 

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 import io.quorate.core.raft.RaftMessage.PreVote;
@@ -151,7 +151,7 @@ class ReconfigurationTest {
     @Test
     void aRestartFindsTheMembershipInItsLog() {
         var recovered =
-                new RecoveredState(
+                EngineValues.recovered(
                         new HardState(1, Optional.empty()),
                         LogId.NONE,
                         List.of(joint(1, 2).entry(1, 1), joint(1, 2).settled().entry(1, 2)));
@@ -216,7 +216,7 @@ class ReconfigurationTest {
         Members joint = alone.towards(RaftFixture.target(5)).joint();
         var n4 =
                 RaftFixture.addedAndRestarted(
-                        new RecoveredState(
+                        EngineValues.recovered(
                                 new HardState(1, Optional.empty()),
                                 LogId.NONE,
                                 List.of(

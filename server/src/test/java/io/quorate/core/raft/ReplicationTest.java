@@ -173,10 +173,10 @@ class ReplicationTest {
     }
 
     private static RaftConfig small(int inflightMessages, int inflightBytes) {
-        return RaftConfig.defaults()
-                .with(
-                        new RaftConfig.Bounds(
-                                inflightMessages, inflightBytes, 40, 100, 500, 20, 100, 0, 2, 1));
+        return RaftConfigs.withBounds(
+                RaftConfig.defaults(),
+                new RaftConfig.Bounds(
+                        inflightMessages, inflightBytes, 40, 100, 500, 20, 100, 0, 2, 1));
     }
 
     /** What was lost is sent again after a while, as one probe, and not in a storm. */

@@ -3,6 +3,7 @@ package io.quorate.core.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.BudgetShare;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogMemory;
 
@@ -19,7 +20,7 @@ class SharedMemoryTest {
 
     private final RaftFixture n1 = RaftFixture.leader(2);
     private final LogMemory neighbour = n1.neighbour;
-    private final LogMemory unused = LogMemory.defaults();
+    private final LogMemory unused = EngineValues.memory();
 
     SharedMemoryTest() {
         holdAndApply(1, 2, 3);

@@ -2,6 +2,7 @@ package io.quorate.core.raft;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.HardState;
@@ -10,7 +11,6 @@ import io.quorate.core.engine.JournalHole;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.RecoveredState;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -132,10 +132,13 @@ final class SimulatedServer {
                         new RaftEngine(
                                 config,
                                 id,
-                                new RecoveredState(durableHardState, durablyApplied, tail)
-                                        .withMembers(appliedMembers())
-                                        .withHole(hole),
-                                random));
+                                EngineValues.withHole(
+                                        EngineValues.recovered(
+                                                        durableHardState, durablyApplied, tail)
+                                                .withMembers(appliedMembers()),
+                                        hole),
+                                random,
+                                EngineValues.memory()));
         turn(now, new Input.Tick());
     }
 

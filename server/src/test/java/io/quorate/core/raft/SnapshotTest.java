@@ -11,12 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 
 import org.junit.jupiter.api.Test;
@@ -203,7 +203,7 @@ class SnapshotTest {
     void aServerRestartsInTheTermOfItsSnapshot() {
         var n1 =
                 RaftFixture.restarted(
-                        new RecoveredState(
+                        EngineValues.recovered(
                                 new HardState(2, Optional.of(RaftFixture.n(3))),
                                 new LogId(5, 9),
                                 List.of(),
@@ -216,7 +216,7 @@ class SnapshotTest {
     @Test
     void aRestartDiscardsATailThatDoesNotFollowTheStateMachine() {
         var recovered =
-                new RecoveredState(
+                EngineValues.recovered(
                         new HardState(5, Optional.empty()),
                         new LogId(5, 9),
                         entries(9, 2, 2),

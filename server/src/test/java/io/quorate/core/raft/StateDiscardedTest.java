@@ -5,9 +5,9 @@ import static io.quorate.core.raft.RaftFixture.entries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.SkippedEntries;
 
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,8 @@ class StateDiscardedTest {
     private static RaftConfig withLittleMemory() {
         var usual = RaftConfig.defaults();
         var bounds = usual.bounds();
-        return usual.with(
+        return RaftConfigs.withBounds(
+                usual,
                 new RaftConfig.Bounds(
                         bounds.inflightMessagesMax(),
                         bounds.inflightBytesMax(),
@@ -99,11 +100,12 @@ class StateDiscardedTest {
         var skipped = new SkippedEntries(List.of(new LogId(1, 4), new LogId(2, 6)), List.of());
         var n1 =
                 RaftFixture.restarted(
-                        new RecoveredState(
+                        EngineValues.withSkipped(
+                                EngineValues.recovered(
                                         new HardState(2, Optional.empty()),
                                         new LogId(1, 2),
-                                        entries(6, 2, 2))
-                                .withSkipped(skipped));
+                                        entries(6, 2, 2)),
+                                skipped));
         assertEquals(
                 List.of(
                         "note term 2 is led by n2",

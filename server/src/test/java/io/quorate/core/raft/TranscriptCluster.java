@@ -113,8 +113,7 @@ final class TranscriptCluster {
                         d.readsWaitingMax(),
                         d.readRoundsMax());
         RaftConfig config =
-                RaftConfig.defaults()
-                        .with(bounds)
+                RaftConfigs.withBounds(RaftConfig.defaults(), bounds)
                         .with(ReadLease.values()[setting(arguments, "lease", 0)]);
         for (NodeId id : first.ids()) servers.put(id, server(id, config, first));
         for (int i = setting(arguments, "outsiders", 0); i > 0; i--) {

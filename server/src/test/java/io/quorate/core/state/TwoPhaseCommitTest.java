@@ -375,7 +375,8 @@ final class TwoPhaseCommitTest {
     @Test
     void aSoleSurvivorHasClosedWhatItLostAlsoIfItLostTheVersion() {
         var alone = Members.withoutAddresses(List.of(new NodeId("n1")), List.of());
-        var survivor = new Members(alone.phase(), alone.members(), List.of(new NodeId("n2")), 0);
+        var survivor =
+                new Members(alone.phase(), alone.members(), List.of(new NodeId("n2")), 0, 0, 0);
         Entry membership = survivor.entry(1, 1);
         var state = new KeyValueMachine(new MemoryStore());
         state.apply(

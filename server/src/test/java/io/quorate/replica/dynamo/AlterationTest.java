@@ -16,6 +16,7 @@ import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 class AlterationTest extends RingFixture {
 
     private final RingRequest.Options defaults =
-            new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE);
+            RingValues.options(OptionalInt.empty(), 0, RingSession.NONE);
 
     private void alter(int r, int w, RingNode... replicas) {
         cluster.alter(replicas.length, r, w, Stream.of(replicas).map(node -> node.id).toList());
@@ -43,7 +44,7 @@ class AlterationTest extends RingFixture {
             assertTrue(i < 5_000, cluster.ring::toString);
             Bytes key = Bytes.utf8("k" + cluster.ring.version() + "-" + i);
             var write =
-                    new RingRequest.Write(
+                    RingValues.write(
                             key,
                             Optional.of(key),
                             BLIND,
@@ -121,7 +122,7 @@ class AlterationTest extends RingFixture {
         done(
                 call(
                         a,
-                        new RingRequest.Write(
+                        RingValues.write(
                                 CART,
                                 Optional.of(CART),
                                 BLIND,
@@ -147,7 +148,7 @@ class AlterationTest extends RingFixture {
     void aNewcomerThatDiesIsTakenBackAtOnce() {
         begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
         var write =
-                new RingRequest.Write(
+                RingValues.write(
                         CART, Optional.of(CART), BLIND, RingRequest.QuorumMode.REPLICAS, defaults);
         alter(1, 1, b);
         await(() -> !cluster.ring.joining().isEmpty());

@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class CoordinatorTest extends ScriptedRingFixture {
     private void beginAWriteThatIsAhead(long waitNanos) {
         var terms = new RingRequest.Options(OptionalInt.of(1), 0, AHEAD, waitNanos);
         a.call(
-                new RingRequest.Write(
+                RingValues.write(
                         CART, Optional.of(CART), BLIND, RingRequest.QuorumMode.REPLICAS, terms),
                 replies::add);
     }
@@ -60,9 +61,9 @@ class CoordinatorTest extends ScriptedRingFixture {
                 a,
                 new RingMessage.Merge(
                         1, Bytes.utf8("forgotten"), row(Dot.first(0, Dot.INCARNATIONS / 2), 4)));
-        var hasty = new RingRequest.Options(OptionalInt.of(2), 200_000_000, RingSession.NONE);
+        var hasty = RingValues.options(OptionalInt.of(2), 200_000_000, RingSession.NONE);
         a.call(
-                new RingRequest.Write(
+                RingValues.write(
                         Bytes.utf8("new"),
                         Optional.of(CART),
                         BLIND,

@@ -9,6 +9,7 @@ import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.replica.dynamo.sim.RingDisk;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -170,7 +171,7 @@ class DataTypesTest extends RingFixture {
         done(
                 call(
                         at,
-                        new RingRequest.Write(
+                        RingValues.write(
                                 CART,
                                 Optional.empty(),
                                 context,

@@ -10,6 +10,7 @@ import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingValues;
 
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class HintedHandoffTest extends RingFixture {
     private RingReply sloppyPut(int w) {
         return call(
                 a,
-                new RingRequest.Write(
+                RingValues.write(
                         CART,
                         Optional.of(Bytes.utf8("milk")),
                         BLIND,

@@ -17,6 +17,7 @@ import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.dynamo.api.RowTotals;
 import io.quorate.core.dynamo.api.StoreEdit;
 import io.quorate.core.store.MemoryStore;
@@ -47,7 +48,7 @@ class LateWritesTest extends RingFixture {
     @Test
     void aDeleteThatWaitedThroughAPauseIsRefused() {
         var delete =
-                new RingRequest.Write(
+                RingValues.write(
                         CART, Optional.empty(), BLIND, RingRequest.QuorumMode.REPLICAS, options(2));
         assertRefused(RingReply.Reason.TOO_FEW_REPLICAS, overtaken(delete));
         assertAllConvergeTo("acknowledged");
@@ -98,7 +99,7 @@ class LateWritesTest extends RingFixture {
         RingNode outside = cluster.nodes.getLast();
         Bytes seen = put(a, 3, "milk");
         var delete =
-                new RingRequest.Write(
+                RingValues.write(
                         CART, Optional.empty(), seen, RingRequest.QuorumMode.REPLICAS, options(2));
         List<RingMessage.Coordinate> inTheNetwork = capture(RingMessage.Coordinate.class);
         lose(RingMessage.Coordinate.class);

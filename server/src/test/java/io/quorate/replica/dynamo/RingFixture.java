@@ -15,6 +15,7 @@ import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.sim.RingCluster;
 import io.quorate.replica.dynamo.sim.RingMember;
@@ -97,7 +98,7 @@ abstract class RingFixture {
     }
 
     RingRequest.Options options(int quorum) {
-        return new RingRequest.Options(OptionalInt.of(quorum), 0, session);
+        return RingValues.options(OptionalInt.of(quorum), 0, session);
     }
 
     RingReply call(RingNode at, RingRequest call) {
@@ -111,7 +112,7 @@ abstract class RingFixture {
     }
 
     RingRequest.Write write(int w, Bytes key, String value, Bytes context) {
-        return new RingRequest.Write(
+        return RingValues.write(
                 key,
                 Optional.of(Bytes.utf8(value)),
                 context,
@@ -153,7 +154,7 @@ abstract class RingFixture {
         return done(
                 call(
                         at,
-                        new RingRequest.Write(
+                        RingValues.write(
                                 CART,
                                 Optional.empty(),
                                 BLIND,

@@ -15,6 +15,7 @@ import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -130,7 +131,7 @@ class RingReadsTest extends RingFixture {
             done(
                     call(
                             a,
-                            new RingRequest.Write(
+                            RingValues.write(
                                     gone,
                                     Optional.empty(),
                                     BLIND,

@@ -17,6 +17,7 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -156,7 +157,7 @@ class RingWritesTest extends RingFixture {
         put(c, 1, "milk");
         var options = new RingRequest.Options(OptionalInt.of(1), 0, session, 30_000_000);
         var write =
-                new RingRequest.Write(
+                RingValues.write(
                         CART, Optional.of(CART), BLIND, RingRequest.QuorumMode.REPLICAS, options);
         for (RingRequest call :
                 List.of(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -125,7 +126,7 @@ class HoleTest {
         assertEquals(found(4, 3, goneOn), recovered());
         write(new JournalRecord.Repaired(), written(4, 6, 6));
         goneOn.addAll(entries(4, 6, 6));
-        assertEquals(new RecoveredState(given(4), LogId.NONE, goneOn), recovered());
+        assertEquals(EngineValues.recovered(given(4), LogId.NONE, goneOn), recovered());
     }
 
     @Test
@@ -319,8 +320,9 @@ class HoleTest {
     }
 
     private static RecoveredState found(long promised, long round, List<Entry> tail) {
-        return new RecoveredState(given(promised), LogId.NONE, tail)
-                .withHole(Optional.of(new JournalHole(round)));
+        return EngineValues.withHole(
+                EngineValues.recovered(given(promised), LogId.NONE, tail),
+                Optional.of(new JournalHole(round)));
     }
 
     private static HardState given(long round) {

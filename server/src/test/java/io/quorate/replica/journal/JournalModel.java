@@ -1,5 +1,6 @@
 package io.quorate.replica.journal;
 
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -77,7 +78,7 @@ final class JournalModel {
     /** What a restart on a state machine that has applied up to a base is to find. */
     RecoveredState recovered(GroupId group, long base) {
         Log log = of(group);
-        return new RecoveredState(
+        return EngineValues.recovered(
                 log.promise,
                 new LogId(0, base),
                 new ArrayList<>(log.entries.tailMap(base, false).values()));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -43,10 +44,10 @@ class JournalTest {
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
             assertEquals(
-                    new RecoveredState(promise, LogId.NONE, entries(7, 1, 3)),
+                    EngineValues.recovered(promise, LogId.NONE, entries(7, 1, 3)),
                     journal.recovered(G1, LogId.NONE));
             assertEquals(
-                    new RecoveredState(HardState.NONE, LogId.NONE, entries(1, 1, 1)),
+                    EngineValues.recovered(HardState.NONE, LogId.NONE, entries(1, 1, 1)),
                     journal.recovered(G2, LogId.NONE));
         }
     }
@@ -59,7 +60,7 @@ class JournalTest {
         try (Journal journal = Journal.open(disk, SMALL)) {
             var base = new LogId(1, 6);
             assertEquals(
-                    new RecoveredState(HardState.NONE, base, entries(1, 7, 9)),
+                    EngineValues.recovered(HardState.NONE, base, entries(1, 7, 9)),
                     journal.recovered(G1, base));
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.replica.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.RecoveredState;
@@ -136,7 +137,7 @@ class PowerCutTest {
     private static RecoveredState recovered(Journal journal, GroupId group, long base)
             throws Exception {
         RecoveredState found = journal.recovered(group, new LogId(0, base));
-        return new RecoveredState(found.hardState(), found.base(), found.tail());
+        return EngineValues.recovered(found.hardState(), found.base(), found.tail());
     }
 
     private void cutPowerInRecovery(MemoryDisk disk, int done, String replay) throws Exception {

@@ -23,6 +23,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -100,7 +101,7 @@ final class GroupReconcilerTest {
         @Override
         public EngineStatus status() {
             var role = leads() ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
-            return new EngineStatus(
+            return EngineValues.status(
                     role, 1, leader, 1, 1, new TreeMap<>(Map.of(N2, 1L, N3, 1L)), MEMBERS);
         }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class CatchUpTrackerTest {
     private final CatchUpTracker catchingUp = new CatchUpTracker(TIMEOUT);
 
     private static EngineStatus leader(long lastIndex, Map<NodeId, Long> matchIndexes) {
-        return new EngineStatus(
+        return EngineValues.status(
                 EngineStatus.Role.LEADER,
                 1,
                 Optional.empty(),

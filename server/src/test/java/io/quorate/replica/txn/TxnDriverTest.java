@@ -22,6 +22,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.TxnGroups;
@@ -78,7 +79,7 @@ final class TxnDriverTest implements TxnDriver.Host {
             var role = led.contains(group) ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
             made.register(
                     group.id,
-                    new EngineStatus(
+                    EngineValues.status(
                             role, 1, Optional.empty(), 1, 1, new TreeMap<>(), Members.NONE),
                     group.state);
             logs.put(group.id, new ArrayDeque<>());

@@ -10,6 +10,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.HardState;
@@ -115,7 +116,7 @@ final class InvariantsTest {
     }
 
     private static EngineStatus leader(Members members, long commitIndex, long lastIndex) {
-        return new EngineStatus(
+        return EngineValues.status(
                 EngineStatus.Role.LEADER,
                 1,
                 Optional.of(N1),

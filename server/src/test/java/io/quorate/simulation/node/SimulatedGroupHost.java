@@ -9,6 +9,7 @@ import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.RingMemory;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.LogMemory;
@@ -69,7 +70,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
     private final SortedMap<GroupId, SimulatedReplica> held = new TreeMap<>();
     private final SortedMap<GroupId, SimulatedRingReplica> rings = new TreeMap<>();
     private final GroupBudgets shares;
-    private final RingMemory ringMemory = RingMemory.defaults();
+    private final RingMemory ringMemory = RingValues.memory();
     private final Mailboxes forPeers;
     private Directory wanted;
 

@@ -2,9 +2,9 @@ package io.quorate.simulation.node;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
-import io.quorate.core.clock.ClockReading;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingMemory;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.JournalRecord;
@@ -71,7 +71,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
                         this,
                         states,
                         change -> rings.requestChange(ring.id(), change),
-                        () -> ClockReading.trusted(node.wallMillis()),
+                        () -> RingValues.exactTime(node.wallMillis()),
                         host::pausedNanos,
                         note -> world.event("notes", host.index(), note.hashCode(), note));
         long seed = world.randomness().of("ring", host.index() * 1_000 + host.life()).nextLong();

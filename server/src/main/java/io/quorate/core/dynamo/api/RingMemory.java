@@ -11,12 +11,6 @@ import io.quorate.core.BudgetShare;
  */
 public record RingMemory(BudgetShare unsynced, BudgetShare requests, BudgetShare inbox) {
 
-    /** Fixed budgets, for a ring that does not run inside a node. */
-    public static RingMemory defaults() {
-        return new RingMemory(
-                BudgetShare.of(32L << 20), BudgetShare.of(48L << 20), BudgetShare.of(32L << 20));
-    }
-
     /** New shares of the same budgets, for another ring on the same node. */
     public RingMemory another() {
         return new RingMemory(unsynced.newShare(), requests.newShare(), inbox.newShare());

@@ -5,7 +5,6 @@ import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingSettings;
 
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A client's request. The caller checks the sizes of keys and values, and the machine the rest. */
@@ -28,13 +27,7 @@ public sealed interface RingRequest {
      *     more than 500 ms count as 500 ms
      */
     record Options(
-            OptionalInt quorum, long timeoutNanos, RingSession session, long sessionWaitNanos) {
-
-        /** Creates options with the longest allowed wait for the session's writes. */
-        public Options(OptionalInt quorum, long timeoutNanos, RingSession session) {
-            this(quorum, timeoutNanos, session, SESSION_WAIT_NANOS);
-        }
-    }
+            OptionalInt quorum, long timeoutNanos, RingSession session, long sessionWaitNanos) {}
 
     /** Whether a read waits for its read repair. */
     enum RepairMode {
@@ -75,16 +68,6 @@ public sealed interface RingRequest {
             Options options,
             OptionalInt r)
             implements RingRequest {
-
-        /** Creates a put, or a delete if there is no value, with the default R. */
-        public Write(
-                Bytes key,
-                Optional<Bytes> value,
-                Bytes context,
-                QuorumMode quorumMode,
-                Options options) {
-            this(key, Mutation.of(value), context, quorumMode, options, OptionalInt.empty());
-        }
 
         /** The read that finds a context for a write that needs one. */
         public Get read(RingSettings settings) {

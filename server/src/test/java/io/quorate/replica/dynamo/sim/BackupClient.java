@@ -7,6 +7,7 @@ import io.quorate.core.causal.DotSet;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -51,7 +52,7 @@ final class BackupClient {
     }
 
     private void readFrom(Bytes from, int r, RingSession session) {
-        var options = new RingRequest.Options(OptionalInt.of(r), 0, session);
+        var options = RingValues.options(OptionalInt.of(r), 0, session);
         call(
                 new RingRequest.Range(from, Bytes.EMPTY, 0, MODE, options),
                 page ->
@@ -62,7 +63,7 @@ final class BackupClient {
     }
 
     private void askOneReplica(RingSession session) {
-        var alone = new RingRequest.Options(OptionalInt.of(1), 0, session);
+        var alone = RingValues.options(OptionalInt.of(1), 0, session);
         call(
                 new RingRequest.Get(Bytes.utf8("any"), MODE, alone),
                 found -> {

@@ -12,6 +12,7 @@ import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.verify.Verdict;
 import io.quorate.verify.causal.Access;
 import io.quorate.verify.causal.DataTypeCheck;
@@ -100,7 +101,7 @@ final class DataTypeClients {
     }
 
     private static RingRequest.Options options(int replicas) {
-        return new RingRequest.Options(
+        return RingValues.options(
                 replicas == 2 ? OptionalInt.empty() : OptionalInt.of(1), 0, RingSession.NONE);
     }
 

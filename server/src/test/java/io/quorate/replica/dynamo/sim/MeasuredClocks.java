@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.clock.ClockOffsets;
 import io.quorate.core.clock.ClockReading;
 import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingValues;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ final class MeasuredClocks {
     }
 
     ClockReading read() {
-        if (!cluster.hasAllFeatures) return ClockReading.trusted(node.wallMillis());
+        if (!cluster.hasAllFeatures) return RingValues.exactTime(node.wallMillis());
         return isMember
                 ? offsets.read(nanos(), node.wallMillis() * 1_000)
                 : ClockReading.unchecked(node.wallMillis());

@@ -16,6 +16,7 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingSession.Guarantee;
+import io.quorate.core.dynamo.api.RingValues;
 
 import java.util.BitSet;
 import java.util.EnumSet;
@@ -95,7 +96,7 @@ final class RingClient {
         Bytes key = time.any(CausalOracle.KEYS);
         int quorum = load.quorum.orElseGet(this::anyQuorum);
         var options =
-                new RingRequest.Options(
+                RingValues.options(
                         cluster.hasAllFeatures && !time.oneIn(3)
                                 ? OptionalInt.empty()
                                 : OptionalInt.of(quorum),

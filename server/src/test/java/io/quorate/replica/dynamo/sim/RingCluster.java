@@ -15,6 +15,7 @@ import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMemory;
 import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowWriter;
 import io.quorate.replica.api.ReplicaInput;
@@ -37,7 +38,7 @@ public final class RingCluster extends RingView<RingNode> {
     public int version = ClusterVersion.NEWEST;
 
     public RingObserver observer = new RingObserver() {};
-    public Supplier<RingMemory> memory = RingMemory::defaults;
+    public Supplier<RingMemory> memory = RingValues::memory;
     public Loss loss = Loss.NONE;
     int networkMillis = 1;
     int fsyncMillis = 1;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalHole;
@@ -101,12 +102,14 @@ public final class RingDisk {
         LogId base = RingStore.applied(store);
         long skipped = Math.max(base.index(), lastIndex - loaded);
         List<LogId> ends = skipped > base.index() ? List.of(journal.get(skipped).id()) : List.of();
-        return new RecoveredState(
-                        HardState.NONE,
-                        base,
-                        entries(skipped + 1, lastIndex),
-                        lastIndex >= base.index())
-                .withSkipped(new SkippedEntries(ends, List.of()))
-                .withHole(hasHole ? Optional.of(new JournalHole(0)) : Optional.empty());
+        return EngineValues.withHole(
+                EngineValues.withSkipped(
+                        EngineValues.recovered(
+                                HardState.NONE,
+                                base,
+                                entries(skipped + 1, lastIndex),
+                                lastIndex >= base.index()),
+                        new SkippedEntries(ends, List.of())),
+                hasHole ? Optional.of(new JournalHole(0)) : Optional.empty());
     }
 }

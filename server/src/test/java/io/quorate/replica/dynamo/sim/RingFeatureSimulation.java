@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.dynamo.api.ScanRange;
 
 import java.util.ArrayList;
@@ -181,7 +182,7 @@ final class RingFeatureSimulation {
         cluster.node(time.any(cluster.members))
                 .call(
                         new RingRequest.Repair(
-                                new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE)),
+                                RingValues.options(OptionalInt.empty(), 0, RingSession.NONE)),
                         replies::add);
         time.advance(1_100);
         assertEquals(

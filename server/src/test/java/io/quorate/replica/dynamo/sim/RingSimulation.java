@@ -15,6 +15,7 @@ import io.quorate.core.dynamo.api.RingMemory;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingValues;
 
 import java.util.List;
 import java.util.Map;
@@ -126,7 +127,7 @@ final class RingSimulation {
     /** A corrupt row that nobody reads would wait hours for its scrub. A range passes the cache. */
     static void exposeCorruption(RingCluster cluster) {
         cluster.time.advance(CONVERGENCE_MILLIS);
-        var alone = new RingRequest.Options(OptionalInt.of(1), 0, RingSession.NONE);
+        var alone = RingValues.options(OptionalInt.of(1), 0, RingSession.NONE);
         for (RingNode replica : cluster.replicas()) {
             for (Bytes key : CausalOracle.KEYS) {
                 replica.call(
