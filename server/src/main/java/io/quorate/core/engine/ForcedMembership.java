@@ -5,7 +5,6 @@ import io.quorate.core.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Forces a membership into one node's log without a quorum, for disaster recovery. */
 public final class ForcedMembership {
@@ -22,15 +21,10 @@ public final class ForcedMembership {
             NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
         // Exceed the terms in the log as well as the stored current term: a snapshot can become
         // durable before the current term is updated on disk.
-        long term =
-                1
-                        + Stream.of(
-                                        Stream.of(found.base()),
-                                        found.skipped().lastOfTerms().stream(),
-                                        found.tail().stream().map(Entry::id))
-                                .flatMap(ids -> ids)
-                                .mapToLong(LogId::term)
-                                .reduce(found.hardState().round(), Math::max);
+        long highest = Math.max(found.hardState().round(), found.base().term());
+        for (LogId id : found.skipped().lastOfTerms()) highest = Math.max(highest, id.term());
+        for (Entry entry : found.tail()) highest = Math.max(highest, entry.term());
+        long term = highest + 1;
         List<JournalRecord> records = new ArrayList<>();
         records.add(new JournalRecord.Promised(new HardState(term, Optional.of(self))));
         long base = found.base().index();

@@ -113,12 +113,10 @@ public record Members(
     public static Members settled(
             SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
         var members = new TreeMap<NodeId, Member>();
-        voters.forEach(
-                (id, address) ->
-                        members.put(id, Member.withoutIncarnation(id, address, Suffrage.VOTER)));
-        learners.forEach(
-                (id, address) ->
-                        members.put(id, Member.withoutIncarnation(id, address, Suffrage.LEARNER)));
+        for (NodeId id : voters.keySet())
+            members.put(id, Member.withoutIncarnation(id, voters.get(id), Suffrage.VOTER));
+        for (NodeId id : learners.keySet())
+            members.put(id, Member.withoutIncarnation(id, learners.get(id), Suffrage.LEARNER));
         return new Members(Phase.SETTLED, List.copyOf(members.values()), List.of());
     }
 
@@ -210,11 +208,7 @@ public record Members(
 
     /** The members that no quorum counts now. */
     public SortedSet<NodeId> learners() {
-        boolean isJoint = isJoint();
-        return ids(
-                member ->
-                        member.now() != Suffrage.VOTER
-                                && !(isJoint && member.next() == Suffrage.VOTER));
+        return ids(it -> it.now() != Suffrage.VOTER && !(isJoint() && it.next() == Suffrage.VOTER));
     }
 
     private SortedSet<NodeId> ids(Predicate<Member> filter) {
@@ -282,14 +276,8 @@ public record Members(
             if (member.next() == Suffrage.GONE) gone.add(member.id());
             else staying.add(member.settled());
         }
-        int dropped = Math.max(0, gone.size() - REMOVED_MAX);
-        return new Members(
-                Phase.SETTLED,
-                staying,
-                gone.subList(dropped, gone.size()),
-                writeQuorum,
-                switchovers,
-                epoch);
+        while (gone.size() > REMOVED_MAX) gone.removeFirst();
+        return new Members(Phase.SETTLED, staying, gone, writeQuorum, switchovers, epoch);
     }
 
     /**
@@ -298,27 +286,17 @@ public record Members(
      * the same member. Returns this object if there is nothing to add.
      */
     public Members withIncarnations(SortedMap<NodeId, Long> incarnations) {
-        if (!hasNewIncarnations(incarnations)) return this;
-        List<Member> known = new ArrayList<>(members.size());
-        for (Member member : members) {
-            known.add(
-                    hasNewIncarnation(member, incarnations)
-                            ? member.withIncarnation(incarnations.get(member.id()))
-                            : member);
+        // A leader calls this in every event loop iteration, so copy only if an incarnation is new.
+        Members known = this;
+        for (int i = 0; i < members.size(); i++) {
+            Member member = members.get(i);
+            Long incarnation = incarnations.get(member.id());
+            if (incarnation == null || member.incarnation().isPresent()) continue;
+            var changed = new ArrayList<>(known.members);
+            changed.set(i, member.withIncarnation(incarnation));
+            known = with(changed);
         }
-        return with(known);
-    }
-
-    /** Uses a loop instead of a stream, because a leader calls this in every turn. */
-    private boolean hasNewIncarnations(SortedMap<NodeId, Long> incarnations) {
-        for (Member member : members) {
-            if (hasNewIncarnation(member, incarnations)) return true;
-        }
-        return false;
-    }
-
-    private static boolean hasNewIncarnation(Member member, SortedMap<NodeId, Long> incarnations) {
-        return member.incarnation().isEmpty() && incarnations.containsKey(member.id());
+        return known;
     }
 
     /** The entry of the log that makes this the membership. */

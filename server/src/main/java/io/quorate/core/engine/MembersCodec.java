@@ -35,6 +35,12 @@ public final class MembersCodec {
     private static final byte FORMAT_WITH_SWITCHOVERS = 4;
     private static final int HEAD_BYTES = 6;
 
+    // A phase or suffrage is stored as its position in these lists, counted from 1.
+    private static final List<Phase> PHASES =
+            List.of(Phase.SETTLED, Phase.CATCHING_UP, Phase.JOINT);
+    private static final List<Suffrage> SUFFRAGES =
+            List.of(Suffrage.VOTER, Suffrage.LEARNER, Suffrage.GONE);
+
     private MembersCodec() {}
 
     /** Encodes a membership. Equal memberships have equal bytes. */
@@ -48,14 +54,14 @@ public final class MembersCodec {
         }
         for (NodeId id : members.removed()) size += 1 + id.name().length();
         ByteBuffer to = ByteBuffer.allocate(size);
-        to.put(format).put(code(members.phase()));
+        to.put(format).put(code(PHASES, members.phase()));
         to.putShort((short) members.members().size());
         to.putShort((short) members.removed().size());
         for (Member member : members.members()) {
             put(to, member.id());
             to.putShort((short) member.address().length());
             to.put(member.address().getBytes(StandardCharsets.US_ASCII));
-            to.put(code(member.now())).put(code(member.next()));
+            to.put(code(SUFFRAGES, member.now())).put(code(SUFFRAGES, member.next()));
             to.putLong(member.incarnation().orElse(0));
         }
         for (NodeId id : members.removed()) put(to, id);
@@ -87,7 +93,7 @@ public final class MembersCodec {
             byte format = from.get();
             if (format < FORMAT_WITHOUT_INCARNATIONS || format > FORMAT_WITH_SWITCHOVERS)
                 return Optional.empty();
-            Phase phase = phase(from.get());
+            Phase phase = constant(PHASES, from.get());
             int members = Short.toUnsignedInt(from.getShort());
             int removed = Short.toUnsignedInt(from.getShort());
             if (members > Members.MEMBERS_MAX || removed > Members.REMOVED_MAX) {
@@ -111,8 +117,8 @@ public final class MembersCodec {
     private static Member member(ByteBuffer from, byte format) {
         NodeId id = id(from);
         String address = text(from, Short.toUnsignedInt(from.getShort()));
-        Suffrage now = suffrage(from.get());
-        Suffrage next = suffrage(from.get());
+        Suffrage now = constant(SUFFRAGES, from.get());
+        Suffrage next = constant(SUFFRAGES, from.get());
         long incarnation = format == FORMAT_WITHOUT_INCARNATIONS ? 0 : from.getLong();
         var known = incarnation == 0 ? OptionalLong.empty() : OptionalLong.of(incarnation);
         return new Member(id, address, known, now, next);
@@ -129,37 +135,12 @@ public final class MembersCodec {
         return new String(characters, StandardCharsets.US_ASCII);
     }
 
-    private static byte code(Phase phase) {
-        return switch (phase) {
-            case SETTLED -> 1;
-            case CATCHING_UP -> 2;
-            case JOINT -> 3;
-        };
+    private static <T> byte code(List<T> constants, T constant) {
+        return (byte) (constants.indexOf(constant) + 1);
     }
 
-    private static Phase phase(byte code) {
-        return switch (code) {
-            case 1 -> Phase.SETTLED;
-            case 2 -> Phase.CATCHING_UP;
-            case 3 -> Phase.JOINT;
-            default -> throw new IllegalArgumentException("phase " + code);
-        };
-    }
-
-    private static byte code(Suffrage suffrage) {
-        return switch (suffrage) {
-            case VOTER -> 1;
-            case LEARNER -> 2;
-            case GONE -> 3;
-        };
-    }
-
-    private static Suffrage suffrage(byte code) {
-        return switch (code) {
-            case 1 -> Suffrage.VOTER;
-            case 2 -> Suffrage.LEARNER;
-            case 3 -> Suffrage.GONE;
-            default -> throw new IllegalArgumentException("standing " + code);
-        };
+    private static <T> T constant(List<T> constants, byte code) {
+        if (code < 1 || code > constants.size()) throw new IllegalArgumentException("code " + code);
+        return constants.get(code - 1);
     }
 }

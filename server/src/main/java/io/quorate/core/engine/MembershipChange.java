@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A membership change that an operator asks for, relative to the current membership. */
 public sealed interface MembershipChange {
@@ -109,10 +110,8 @@ public sealed interface MembershipChange {
                                     ? Optional.of(new Refusal.ChangeInProgress())
                                     : Optional.empty();
                     case Readdress(var addresses) -> {
-                        addresses.forEach(
-                                (id, address) ->
-                                        (voters.containsKey(id) ? voters : learners)
-                                                .put(id, address));
+                        voters.replaceAll(addresses::getOrDefault);
+                        learners.replaceAll(addresses::getOrDefault);
                         yield firstUnknown(members, before, addresses.keySet());
                     }
                 };
@@ -120,16 +119,11 @@ public sealed interface MembershipChange {
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
         // Making a voter a learner, even one that was being removed, counts as a switchover: other
         // groups demote voters only when that counter grows.
-        boolean takesVotes =
-                members.voters().stream()
-                        .anyMatch(
-                                id ->
-                                        learners.containsKey(id)
-                                                && !before.learners().containsKey(id));
-        long switchovers =
-                this instanceof Switchover it
-                        ? it.number()
-                        : before.switchovers() + (takesVotes ? 1 : 0);
+        var demoted = new TreeSet<>(members.voters());
+        demoted.retainAll(learners.keySet());
+        demoted.removeAll(before.learners().keySet());
+        long switchovers = before.switchovers() + (demoted.isEmpty() ? 0 : 1);
+        if (this instanceof Switchover switchover) switchovers = switchover.number();
         var target = new TargetMembership(voters, learners, writeQuorum, switchovers);
         Optional<Refusal> refusal = target.whyNotFrom(members);
         return refusal.isPresent() ? new Result.Invalid(refusal.get()) : new Result.Valid(target);
