@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.metrics.CountedEvent;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.call.CallListener;
 
@@ -62,7 +63,7 @@ final class CallCounter implements CallListener {
 
     @Override
     public void anonymousRequest() {
-        metrics.users().anonymousRequest();
+        metrics.count(CountedEvent.ANONYMOUS_CALL);
     }
 
     @Override

@@ -62,7 +62,7 @@ final class HostedGroup implements HostedReplica {
     private final LoopValue<ReplicaStatus> status;
     private final ServedGroup served;
     private final CatchUpCheck catchUp;
-    private final DigestMetrics.OfGroup digests;
+    private final DigestMetrics digests;
 
     HostedGroup(
             NodeContext node, GroupId id, EngineKind kind, GroupStorage<KeyValueMachine> storage) {
@@ -83,7 +83,7 @@ final class HostedGroup implements HostedReplica {
                         new WatchReadPool(node.threads().pool(), mailbox, node.fatal()),
                         WatchLimits.defaults(),
                         shares.watches());
-        this.digests = node.metrics().digests().ofNewGroup();
+        this.digests = new DigestMetrics(node.metrics());
         var observers =
                 new CompositeObserver(
                         new NodeEvents(id, node.metrics(), digests, node.servers()::setHasLeader),

@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.metrics.CountedEvent;
 import io.quorate.adapter.udp.DatagramCipher;
 import io.quorate.adapter.udp.FailureDetector;
 import io.quorate.adapter.udp.SwimCodec;
@@ -131,8 +132,10 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
                 .postAll(
                         new ReplicaInput.Liveness(
                                 now.all(MemberLiveness.SUSPECT), now.all(MemberLiveness.DEAD)));
-        node.metrics().liveness().verdictChanged(change.now());
-        if (change.now() == MemberLiveness.DEAD) {
+        if (change.now() == MemberLiveness.SUSPECT) {
+            node.metrics().count(CountedEvent.PEER_SUSPECTED);
+        } else if (change.now() == MemberLiveness.DEAD) {
+            node.metrics().count(CountedEvent.PEER_FOUND_DEAD);
             report(change.member() + " answers no probes, and counts as dead");
         } else if (change.now() == MemberLiveness.ALIVE && change.before() == MemberLiveness.DEAD) {
             report(change.member() + " is alive again");
@@ -146,6 +149,6 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
 
     @Override
     public void dropped() {
-        node.metrics().liveness().dropped();
+        node.metrics().count(CountedEvent.DATAGRAM_DROPPED);
     }
 }

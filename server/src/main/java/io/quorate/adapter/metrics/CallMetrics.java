@@ -34,10 +34,7 @@ public final class CallMetrics {
     private record Pipelined(Counter operations, Timer duration) {
 
         LoadStats.Kind kind() {
-            return new LoadStats.Kind(
-                    (long) operations.count(),
-                    duration.count(),
-                    duration.totalTime(TimeUnit.SECONDS));
+            return LoadStats.Kind.of((long) operations.count(), duration);
         }
 
         void record(int count, long nanos) {
@@ -69,8 +66,7 @@ public final class CallMetrics {
 
     private LoadStats.Kind single(String method) {
         Timer timer = durations.get(new Method("quorate.v1.Kv", method));
-        if (timer == null) return LoadStats.Kind.NONE;
-        return new LoadStats.Kind(timer.count(), timer.count(), timer.totalTime(TimeUnit.SECONDS));
+        return timer == null ? LoadStats.Kind.NONE : LoadStats.Kind.of(timer.count(), timer);
     }
 
     /** A call has ended. */

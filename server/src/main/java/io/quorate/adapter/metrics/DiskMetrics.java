@@ -1,11 +1,10 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /**
  * The metrics of the journal (the write-ahead log) and its disk, such as fsync latency. Safe to
@@ -18,10 +17,10 @@ public final class DiskMetrics {
     private final Counter walBytes;
     private final Timer commit;
     private final Timer flush;
-    private final AtomicLong walBytesWritten = new AtomicLong();
+
     private volatile boolean isFull;
 
-    DiskMetrics(Meters meters, Supplier<NodeSample> sample) {
+    DiskMetrics(Meters meters) {
         walFsync =
                 meters.histogram(
                         "quorate.disk.wal.fsync.duration",
@@ -30,7 +29,9 @@ public final class DiskMetrics {
                 meters.histogram(
                         "quorate.disk.wal.write.duration",
                         "What it takes to hand a batch of the journal to the system");
-        walBytes = meters.counter("quorate.disk.wal.write.bytes", "Written to the journal");
+        walBytes =
+                meters.counter(
+                        "quorate.disk.wal.write.bytes", "Written to the journal", Tags.empty());
         commit =
                 meters.histogram(
                         "quorate.disk.backend.commit.duration",
@@ -39,26 +40,10 @@ public final class DiskMetrics {
                 meters.histogram(
                         "quorate.disk.backend.flush.duration",
                         "What the store takes to make all that is in memory durable");
-        meters.gauge(
+        meters.flag(
                 "quorate.disk.wal.full",
                 "1 while there is no space for the journal: writes are refused",
-                () -> isFull ? 1 : 0);
-        meters.gauge(
-                "quorate.disk.wal.size.bytes",
-                "The journal's files",
-                () -> sample.get().disk().journal());
-        meters.gauge(
-                "quorate.disk.wal.first.index",
-                "The first entry that the journal holds",
-                () -> sample.get().disk().journalFirstIndex());
-        meters.gauge(
-                "quorate.disk.free.bytes",
-                "What the data directory's file system has left for this node",
-                () -> sample.get().disk().free());
-        meters.gauge(
-                "quorate.disk.size.bytes",
-                "The data directory's file system",
-                () -> sample.get().disk().size());
+                () -> isFull);
     }
 
     /** A batch of the journal became durable. */
@@ -66,17 +51,15 @@ public final class DiskMetrics {
         walFsync.record(fsyncNanos, TimeUnit.NANOSECONDS);
         walWrite.record(writeNanos, TimeUnit.NANOSECONDS);
         walBytes.increment(bytes);
-        walBytesWritten.addAndGet(bytes);
     }
 
     /** The bytes written to the journal since the start. */
     long walBytesWritten() {
-        return walBytesWritten.get();
+        return (long) walBytes.count();
     }
 
     LoadStats.Kind syncs() {
-        return new LoadStats.Kind(
-                walFsync.count(), walFsync.count(), walFsync.totalTime(TimeUnit.SECONDS));
+        return LoadStats.Kind.of(walFsync.count(), walFsync);
     }
 
     /** The disk has no free space for the journal. */

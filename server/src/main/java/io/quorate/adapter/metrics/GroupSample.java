@@ -15,7 +15,7 @@ public record GroupSample(
         String keyspace,
         ReplicaStatus replica,
         long storeBytes,
-        DigestMetrics.OfGroup digests) {
+        DigestMetrics digests) {
 
     /**
      * The lag above which a group counts as lagging. A busy, healthy group has about this many
@@ -48,6 +48,15 @@ public record GroupSample(
 
     public boolean hasLeader() {
         return replica.engine().leader().isPresent();
+    }
+
+    boolean isCompacting() {
+        return replica.history().removed() < replica.history().compacted();
+    }
+
+    /** How much of an incoming snapshot has arrived, from 0 to 1; NaN if there is none. */
+    double snapshotReceivedRatio() {
+        return replica.inFlight().receiving().map(PeerMetrics::ratio).orElse(Double.NaN);
     }
 
     boolean isRepairing() {

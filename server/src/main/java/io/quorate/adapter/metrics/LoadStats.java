@@ -1,5 +1,9 @@
 package io.quorate.adapter.metrics;
 
+import io.micrometer.core.instrument.Timer;
+
+import java.util.concurrent.TimeUnit;
+
 /**
  * The work that a node has done since its start.
  *
@@ -18,6 +22,10 @@ public record LoadStats(Kind reads, Kind writes, Kind syncs) {
     public record Kind(long count, long responses, double seconds) {
 
         static final Kind NONE = new Kind(0, 0, 0);
+
+        static Kind of(long count, Timer responses) {
+            return new Kind(count, responses.count(), responses.totalTime(TimeUnit.SECONDS));
+        }
 
         Kind plus(Kind other) {
             return new Kind(

@@ -1,7 +1,6 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -17,6 +16,8 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ReplicaStatus;
 
 import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -24,9 +25,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The Prometheus metrics of a node. Most come from a {@link NodeSample} that is made once for each
- * scrape, and cost the node nothing. The others are recorded once for each sync, batch, call or
- * event, and never for each operation. Safe to share between threads.
+ * The Prometheus metrics of a node. Most are read from a {@link NodeSample} that is made once for
+ * each scrape, so they cost nothing between scrapes. The others are recorded once for each fsync,
+ * batch, call or event, and never for each operation. Safe to share between threads.
  */
 public final class NodeMetrics implements AutoCloseable {
 
@@ -35,25 +36,14 @@ public final class NodeMetrics implements AutoCloseable {
     private final Meters meters = new Meters(registry);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final LogGrowthTracker logGrowth = new LogGrowthTracker();
+    private final Map<CountedEvent, Counter> counters = new EnumMap<>(CountedEvent.class);
     private final Timer turn;
-    private final Counter leaderChanges;
-    private final Counter campaigns;
-    private final Counter stepDowns;
-    private final Counter proposalsFailed;
-    private final Counter readsFailed;
-    private final Counter sessionWaitsFailed;
-    private final Counter storeStalls;
-    private final DiskMetrics disk = new DiskMetrics(meters, this::sample);
-    private final GaugeTables tables = new GaugeTables(meters);
-    private final LivenessMetrics liveness =
-            new LivenessMetrics(meters, tables, () -> stats().liveness());
-    private final GroupMetrics groups = new GroupMetrics(meters, tables, this::stats);
+    private final Timer snapshotSend;
+    private final Timer snapshotInstall;
+    private final DiskMetrics disk = new DiskMetrics(meters);
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
     private final UserMetrics users = new UserMetrics(meters);
-    private final SnapshotMetrics snapshots = new SnapshotMetrics(meters);
-    private final RepairMetrics repairs = new RepairMetrics(meters);
-    private final DigestMetrics digests = new DigestMetrics(meters, repairs, this::stats);
     private volatile Supplier<ReplicaStatus> status = NodeMetrics::nothingYet;
     private volatile Supplier<NodeSample> source = NodeMetrics::nothingYet;
     private volatile Optional<NodeSample> scraped = Optional.empty();
@@ -69,15 +59,10 @@ public final class NodeMetrics implements AutoCloseable {
                 meters.histogram(
                         "quorate.server.turn.duration",
                         "What a turn of the replica takes of the loop, applying included");
-        leaderChanges =
-                server("leader.changes.seen", "How often the leader that this node knows changed");
-        campaigns = server("campaigns", "How often this node stood for election");
-        stepDowns = server("step.downs", "How often this node gave up its leadership");
-        proposalsFailed = server("proposals.failed", "Proposals refused or abandoned");
-        readsFailed = server("reads.failed", "Reads that had to wait and got no answer");
-        sessionWaitsFailed =
-                server("session.waits.failed", "Of these, reads that a session was too far for");
-        storeStalls = server("store.stalls", "How often the store took no batch for a while");
+        snapshotSend = timer("quorate.snapshot.send.duration", "From a need to its end");
+        snapshotInstall = timer("quorate.snapshot.install.duration", "From an offer to its end");
+        for (CountedEvent event : CountedEvent.values())
+            counters.put(event, meters.counter(event.metricName, event.help, Tags.empty()));
         meters.gauge(
                 "quorate.server.info",
                 "Always 1; who this is stands in the labels",
@@ -87,7 +72,12 @@ public final class NodeMetrics implements AutoCloseable {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         collections.bindTo(registry);
-        ProcessMetrics.bindTo(registry);
+        ProcessMetrics.register(meters);
+        new SampleMetrics(meters, () -> scraped.orElseThrow()).register();
+    }
+
+    private Timer timer(String name, String help) {
+        return Timer.builder(name).description(help).register(registry);
     }
 
     /**
@@ -97,8 +87,10 @@ public final class NodeMetrics implements AutoCloseable {
      * @param suppressed lines dropped by the rate limit
      */
     public void watchLog(LongSupplier unread, LongSupplier suppressed) {
-        droppedLines("unread", unread);
-        droppedLines("rate", suppressed);
+        String name = "quorate.log.lines.dropped";
+        String help = "Log lines that were not written";
+        meters.counter(name, help, Tags.of("reason", "unread"), unread::getAsLong);
+        meters.counter(name, help, Tags.of("reason", "rate"), suppressed::getAsLong);
     }
 
     /**
@@ -108,14 +100,14 @@ public final class NodeMetrics implements AutoCloseable {
      *     directory
      */
     public void watchFaults(BooleanSupplier isDiskStalled, BooleanSupplier isRefused) {
-        meters.gauge(
+        meters.flag(
                 "quorate.disk.wal.stalled",
                 "1 while the disk hangs: records have waited a second, and none became durable",
-                () -> isDiskStalled.getAsBoolean() ? 1 : 0);
-        meters.gauge(
+                isDiskStalled);
+        meters.flag(
                 "quorate.server.is.refused",
                 "1 if this node has lost its data directory, and takes no part in the cluster",
-                () -> isRefused.getAsBoolean() ? 1 : 0);
+                isRefused);
     }
 
     /**
@@ -124,31 +116,27 @@ public final class NodeMetrics implements AutoCloseable {
      * @param exposed the ports that accept plain text on a non-loopback address
      */
     public void watchTls(NodeTls tls, Collection<Port> exposed) {
-        TlsMetrics.bindTo(meters, tls, exposed);
+        TlsMetrics.register(meters, tls, exposed);
     }
 
     /** Reports the offset of this node's wall clock. */
     public void watchClock(Supplier<Optional<Estimate>> offset) {
-        ClockMetrics.bindTo(meters, offset);
+        meters.gauge(
+                "quorate.clock.offset.seconds",
+                "How far this node's clock is ahead of the members' median; NaN if unknown",
+                () -> offset.get().map(its -> its.middle() / 1e6).orElse(Double.NaN));
+        meters.gauge(
+                "quorate.clock.error.seconds",
+                "How far the true offset may be from that",
+                () -> offset.get().map(its -> its.error() / 1e6).orElse(Double.NaN));
     }
 
     /** Registers the gauge that warns when old revisions are filling the disk. */
     public void watchHistory(BooleanSupplier isHigh) {
-        meters.gauge(
+        meters.flag(
                 "quorate.disk.history.high",
                 "1 while history has taken a quarter of the space that it could take",
-                () -> isHigh.getAsBoolean() ? 1 : 0);
-    }
-
-    private void droppedLines(String reason, LongSupplier count) {
-        FunctionCounter.builder("quorate.log.lines.dropped", this, _ -> count.getAsLong())
-                .description("Log lines that were not written")
-                .tag("reason", reason)
-                .register(registry);
-    }
-
-    private Counter server(String name, String help) {
-        return meters.counter("quorate.server." + name, help);
+                isHigh);
     }
 
     /**
@@ -163,26 +151,11 @@ public final class NodeMetrics implements AutoCloseable {
             Collection<NodeId> members, Supplier<ReplicaStatus> status, Supplier<NodeSample> now) {
         this.status = status;
         source = now;
-        ServerMetrics.bindTo(meters, this::sample);
-        SlotMetrics.bindTo(meters, this::stats);
-        TxnMetrics.bindTo(meters, this::stats);
-        StandbyMetrics.bindTo(meters, this::stats);
-        StoreMetrics.bindTo(meters, tables, () -> sample().store());
-        RingMetrics.bindTo(meters, tables, this::stats);
         peers.members(members);
     }
 
     private static <T> T nothingYet() {
         throw new IllegalStateException("there is no node yet");
-    }
-
-    /** The sample for the current scrape, or a new one. */
-    private NodeSample sample() {
-        return scraped.orElseGet(source);
-    }
-
-    private NodeStats stats() {
-        return sample().stats();
     }
 
     private ReplicaStatus status() {
@@ -197,44 +170,34 @@ public final class NodeMetrics implements AutoCloseable {
             logGrowth.record(now, status.get().engine().lastIndex(), disk.walBytesWritten());
     }
 
+    public void count(CountedEvent event) {
+        count(event, 1);
+    }
+
+    public void count(CountedEvent event, long times) {
+        counters.get(event).increment((double) times);
+    }
+
     /** Counts a leader change that this node has seen in a group. */
     public void leaderChanged(GroupId group) {
-        groups.leaderChanged();
-        if (group.isFirst()) leaderChanges.increment();
+        count(CountedEvent.ANY_LEADER_CHANGED);
+        if (group.isFirst()) count(CountedEvent.LEADER_CHANGED);
     }
 
-    /** This node has begun to campaign in group 1. */
-    public void campaignBegan() {
-        campaigns.increment();
+    /** Counts reads that failed because this node had not caught up with their session tokens. */
+    public void sessionWaitsFailed(int reads) {
+        count(CountedEvent.READ_FAILED, reads);
+        count(CountedEvent.SESSION_WAIT_FAILED, reads);
     }
 
-    /** This node has stepped down in group 1. */
-    public void steppedDown() {
-        stepDowns.increment();
+    public void snapshotSent(long bytes, long nanos) {
+        snapshotSend.record(nanos, TimeUnit.NANOSECONDS);
+        count(CountedEvent.SNAPSHOT_BYTE_SENT, bytes);
     }
 
-    /** Proposals were refused or abandoned. */
-    public void proposalsFailed(int count) {
-        proposalsFailed.increment(count);
-    }
-
-    /** Reads ended without a response. */
-    public void readsFailed(int count) {
-        readsFailed.increment(count);
-    }
-
-    /**
-     * Counts session reads that failed because this node had not caught up with their session
-     * tokens.
-     */
-    public void sessionWaitsFailed(int count) {
-        readsFailed(count);
-        sessionWaitsFailed.increment(count);
-    }
-
-    /** Counts a write stall of the store. */
-    public void storeStalled() {
-        storeStalls.increment();
+    public void snapshotInstalled(long bytes, long nanos) {
+        snapshotInstall.record(nanos, TimeUnit.NANOSECONDS);
+        count(CountedEvent.SNAPSHOT_BYTE_RECEIVED, bytes);
     }
 
     /** The work that the node has done since its start. */
@@ -242,56 +205,27 @@ public final class NodeMetrics implements AutoCloseable {
         return new LoadStats(calls.reads(), calls.writes(), disk.syncs());
     }
 
-    /** The metrics of the other members. */
     public PeerMetrics peers() {
         return peers;
     }
 
-    /** The metrics of all groups. */
-    public GroupMetrics groups() {
-        return groups;
-    }
-
-    /** The metrics of the failure detector. */
-    public LivenessMetrics liveness() {
-        return liveness;
-    }
-
-    /** The metrics of the disk. */
     public DiskMetrics disk() {
         return disk;
     }
 
-    /** The metrics of clients' calls. */
     public CallMetrics calls() {
         return calls;
     }
 
-    /** The metrics of users. */
     public UserMetrics users() {
         return users;
-    }
-
-    /** The metrics of snapshots. */
-    public SnapshotMetrics snapshots() {
-        return snapshots;
-    }
-
-    /** The metrics of digests. */
-    public DigestMetrics digests() {
-        return digests;
-    }
-
-    /** The metrics of repairs. */
-    public RepairMetrics repairs() {
-        return repairs;
     }
 
     /** All metrics at one moment, in the Prometheus text format, version 0.0.4. */
     public String scrape() {
         scraped = Optional.of(source.get());
         try {
-            tables.refresh();
+            meters.refreshTables();
             return registry.scrape();
         } finally {
             scraped = Optional.empty();

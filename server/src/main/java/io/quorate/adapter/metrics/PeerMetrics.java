@@ -1,7 +1,6 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.core.NodeId;
@@ -24,19 +23,7 @@ import java.util.function.Supplier;
  */
 public final class PeerMetrics {
 
-    private static final class OfPeer {
-        final Timer roundTrip;
-        final Counter sentBytes;
-        final Counter dropped;
-        final List<Meter> all;
-
-        OfPeer(Timer roundTrip, Counter sentBytes, Counter dropped, List<Meter> gauges) {
-            this.roundTrip = roundTrip;
-            this.sentBytes = sentBytes;
-            this.dropped = dropped;
-            this.all = gauges;
-        }
-    }
+    private record OfPeer(Timer roundTrip, Counter sentBytes, Counter dropped) {}
 
     private final NodeId self;
     private final Meters meters;
@@ -50,10 +37,6 @@ public final class PeerMetrics {
      */
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
 
-    /**
-     * @param logGrowth the growth of this node's log
-     * @param status the replica's status
-     */
     PeerMetrics(
             NodeId self,
             Meters meters,
@@ -63,13 +46,39 @@ public final class PeerMetrics {
         this.meters = meters;
         this.logGrowth = logGrowth;
         this.status = status;
+        var table = meters.table("quorate.", peers::keySet, PeerMetrics::labels);
+        table.flag(
+                "network.active.peers",
+                "1 while this node has a connection to the peer",
+                connected::contains);
+        table.gauge(
+                "peer.lag.entries",
+                "Entries of this leader's log that the peer has not made durable",
+                peer -> lag(peer).entries());
+        table.gauge(
+                "peer.lag.bytes",
+                "About what this leader wrote to its journal for these entries",
+                peer -> lag(peer).bytes());
+        table.gauge(
+                "peer.lag.seconds",
+                "For how long the first of them has been in this leader's log",
+                peer -> lag(peer).seconds());
+        table.gauge(
+                "snapshot.send.progress.ratio",
+                "How much of a snapshot the peer was sent; NaN if it gets none",
+                this::snapshotSendProgress);
+    }
+
+    static Tags labels(NodeId peer) {
+        return Tags.of("peer", peer.name());
     }
 
     /** Registers the metrics of new members, and removes the metrics of former ones. */
     public synchronized void members(Collection<NodeId> members) {
         for (NodeId gone : List.copyOf(peers.keySet())) {
             if (members.contains(gone)) continue;
-            peers.remove(gone).all.forEach(meters.registry()::remove);
+            OfPeer its = peers.remove(gone);
+            List.of(its.roundTrip, its.sentBytes, its.dropped).forEach(meters::remove);
         }
         for (NodeId member : members) {
             if (!member.equals(self)) peers.computeIfAbsent(member, this::register);
@@ -77,52 +86,17 @@ public final class PeerMetrics {
     }
 
     private OfPeer register(NodeId peer) {
-        Tags tags = Tags.of("peer", peer.name());
-        Timer roundTrip =
+        Tags tags = labels(peer);
+        return new OfPeer(
                 meters.histogram(
                         "quorate.network.peer.round.trip.time",
                         "The way to the peer and back, and what its event loop made it wait",
-                        tags);
-        Counter sentBytes =
-                meters.counter("quorate.network.peer.sent.bytes", "Of messages to the peer", tags);
-        Counter dropped =
+                        tags),
+                meters.counter("quorate.network.peer.sent.bytes", "Of messages to the peer", tags),
                 meters.counter(
                         "quorate.network.peer.sent.failures",
                         "Frames dropped because too many bytes waited for the connection",
-                        tags);
-        return new OfPeer(
-                roundTrip,
-                sentBytes,
-                dropped,
-                List.of(
-                        roundTrip,
-                        sentBytes,
-                        dropped,
-                        meters.gauge(
-                                "quorate.network.active.peers",
-                                "1 while this node has a connection to the peer",
-                                tags,
-                                () -> connected.contains(peer) ? 1 : 0),
-                        meters.gauge(
-                                "quorate.peer.lag.entries",
-                                "Entries of this leader's log that the peer has not made durable",
-                                tags,
-                                () -> lag(peer).entries()),
-                        meters.gauge(
-                                "quorate.peer.lag.bytes",
-                                "About what this leader wrote to its journal for these entries",
-                                tags,
-                                () -> lag(peer).bytes()),
-                        meters.gauge(
-                                "quorate.peer.lag.seconds",
-                                "For how long the first of them has been in this leader's log",
-                                tags,
-                                () -> lag(peer).seconds()),
-                        meters.gauge(
-                                "quorate.snapshot.send.progress.ratio",
-                                "How much of a snapshot the peer was sent; NaN if it gets none",
-                                tags,
-                                () -> snapshotSendProgress(peer))));
+                        tags));
     }
 
     /** How far a peer is behind. Only the leader knows; on other nodes all values are NaN. */
@@ -136,36 +110,34 @@ public final class PeerMetrics {
                 logGrowth.secondsSince(matched, System.nanoTime()));
     }
 
-    /** How far a peer is behind. */
     public record Lag(double entries, double bytes, double seconds) {
         static final Lag UNKNOWN = new Lag(Double.NaN, Double.NaN, Double.NaN);
     }
 
     private double snapshotSendProgress(NodeId peer) {
         for (SnapshotProgress progress : status.get().inFlight().sending()) {
-            if (!progress.peer().equals(peer)) continue;
-            return progress.bytes() == 0 ? 0 : (double) progress.bytesDone() / progress.bytes();
+            if (progress.peer().equals(peer)) return ratio(progress);
         }
         return Double.NaN;
     }
 
-    /** A link has opened or broken. */
+    static double ratio(SnapshotProgress progress) {
+        return progress.bytes() == 0 ? 0 : (double) progress.bytesDone() / progress.bytes();
+    }
+
     public void connected(NodeId peer, boolean isConnected) {
         if (isConnected) connected.add(peer);
         else connected.remove(peer);
     }
 
-    /** The round trip to a peer was measured. */
     public void roundTripTook(NodeId peer, long nanos) {
         with(peer, of -> of.roundTrip.record(nanos, TimeUnit.NANOSECONDS));
     }
 
-    /** Messages were sent to a peer. */
     public void sent(NodeId peer, long bytes) {
         with(peer, of -> of.sentBytes.increment(bytes));
     }
 
-    /** Messages to a peer were dropped. */
     public void dropped(NodeId peer) {
         with(peer, of -> of.dropped.increment());
     }

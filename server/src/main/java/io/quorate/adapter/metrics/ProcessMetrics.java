@@ -1,14 +1,13 @@
 package io.quorate.adapter.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The operating system's statistics of this process, with the names that all Prometheus clients
@@ -21,19 +20,21 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    static void bindTo(MeterRegistry registry) {
-        Gauge.builder("process.resident.memory.bytes", ProcessMetrics::residentBytes)
-                .description("Resident memory, native memory included")
-                .register(registry);
-        Gauge.builder("process.open.fds", ProcessMetrics::openDescriptors)
-                .description("Open file descriptors")
-                .register(registry);
-        Gauge.builder("process.start.time.seconds", ProcessMetrics::startSeconds)
-                .description("When the process began, since the epoch")
-                .register(registry);
-        FunctionCounter.builder("process.cpu.seconds", STATUS, _ -> cpuSeconds())
-                .description("User and system time")
-                .register(registry);
+    static void register(Meters meters) {
+        meters.gauge(
+                "process.resident.memory.bytes",
+                "Resident memory, native memory included",
+                ProcessMetrics::residentBytes);
+        meters.gauge("process.open.fds", "Open file descriptors", ProcessMetrics::openDescriptors);
+        meters.gauge(
+                "process.start.time.seconds",
+                "When the process began, since the epoch",
+                () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1_000.0);
+        meters.counter(
+                "process.cpu.seconds",
+                "User and system time",
+                Tags.empty(),
+                ProcessMetrics::cpuSeconds);
     }
 
     /** The resident set size of this process; NaN if there is no /proc. */
@@ -60,19 +61,8 @@ final class ProcessMetrics {
         }
     }
 
-    private static double startSeconds() {
-        return ManagementFactory.getRuntimeMXBean().getStartTime() / 1_000.0;
-    }
-
     private static double cpuSeconds() {
-        return ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .map(ProcessMetrics::seconds)
-                .orElse(Double.NaN);
-    }
-
-    private static double seconds(Duration duration) {
-        return duration.toNanos() / 1e9;
+        Optional<Duration> used = ProcessHandle.current().info().totalCpuDuration();
+        return used.map(time -> time.toNanos() / 1e9).orElse(Double.NaN);
     }
 }

@@ -20,45 +20,47 @@ final class RingMetrics {
 
     private RingMetrics() {}
 
-    static void bindTo(Meters meters, GaugeTables tables, Supplier<NodeStats> stats) {
-        Supplier<List<RingSample>> rings = () -> stats.get().rings();
-        tables.of(PREFIX, rings::get, RingMetrics::labels)
-                .flag(
-                        "serving",
-                        "1 if this node is a replica that counts toward R and W",
-                        ring -> ring.status().condition() == ReplicaCondition.SERVING)
-                .gauge("replicas", "Its replicas", ring -> ring.status().ring().replicas().size())
-                .gauge(
-                        "replicas.up",
-                        "Those that are not dead, and count toward R and W",
-                        ring -> ring.replicasUp(stats.get().liveness().all(MemberLiveness.DEAD)))
-                .gauge("replicas.needed", "The larger of R and W", RingSample::replicasNeeded)
-                .gauge("keys", "Keys on this node", ring -> ring.status().keys())
-                .gauge(
-                        "keys.with.siblings",
-                        "Those with more than one value",
-                        ring -> ring.status().conflicts())
-                .gauge(
-                        "changes.bytes",
-                        "The list of writes that a replica may lack",
-                        ring -> ring.status().changesBytes())
-                .gauge("hints", "Rows kept for silent replicas", ring -> ring.status().hints())
-                .gauge("hint.bytes", "The size of these rows", ring -> ring.status().hintBytes());
-        tables.<Holder>of(
+    static void register(Meters meters, Supplier<NodeStats> stats) {
+        Supplier<List<RingSample>> all = () -> stats.get().rings();
+        var rings = meters.table(PREFIX, all::get, RingMetrics::labels);
+        rings.flag(
+                "serving",
+                "1 if this node is a replica that counts toward R and W",
+                ring -> ring.status().condition() == ReplicaCondition.SERVING);
+        rings.gauge("replicas", "Its replicas", ring -> ring.status().ring().replicas().size());
+        rings.gauge(
+                "replicas.up",
+                "Those that are not dead, and count toward R and W",
+                ring -> ring.replicasUp(stats.get().liveness().all(MemberLiveness.DEAD)));
+        rings.gauge("replicas.needed", "The larger of R and W", RingSample::replicasNeeded);
+        rings.gauge("keys", "Keys on this node", ring -> ring.status().keys());
+        rings.gauge(
+                "keys.with.siblings",
+                "Those with more than one value",
+                ring -> ring.status().conflicts());
+        rings.gauge(
+                "changes.bytes",
+                "The list of writes that a replica may lack",
+                ring -> ring.status().changesBytes());
+        rings.gauge("hints", "Rows kept for silent replicas", ring -> ring.status().hints());
+        rings.gauge("hint.bytes", "The size of these rows", ring -> ring.status().hintBytes());
+
+        MetricTable<Holder> holders =
+                meters.table(
                         PREFIX,
-                        () -> rings.get().stream().flatMap(RingMetrics::holders).toList(),
-                        holder -> labels(holder.ring()).and("peer", holder.peer().node().name()))
-                .gauge(
-                        "missing.writes",
-                        "Writes on this node that the peer has not reported",
-                        holder -> holder.peer().lacks());
+                        () -> all.get().stream().flatMap(RingMetrics::holders).toList(),
+                        holder -> labels(holder.ring()).and("peer", holder.peer().node().name()));
+        holders.gauge(
+                "missing.writes",
+                "Writes on this node that the peer has not reported",
+                holder -> holder.peer().lacks());
+
+        var totals = meters.row(PREFIX, all);
         for (Count count : Count.values()) {
-            meters.counter(
-                    PREFIX + count.name().toLowerCase(Locale.ROOT).replace('_', '.'),
+            totals.counter(
+                    count.name().toLowerCase(Locale.ROOT).replace('_', '.'),
                     help(count),
-                    meters,
-                    new MonotonicSum<>(
-                            rings, RingSample::id, ring -> ring.status().counts().get(count)));
+                    new MonotonicSum<>(RingSample::id, ring -> ring.status().counts().get(count)));
         }
     }
 

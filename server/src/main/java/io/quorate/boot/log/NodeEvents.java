@@ -1,5 +1,6 @@
 package io.quorate.boot.log;
 
+import io.quorate.adapter.metrics.CountedEvent;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.NodeId;
@@ -26,7 +27,7 @@ public final class NodeEvents implements ReplicaObserver {
     private final GroupLogger log;
 
     private final NodeMetrics metrics;
-    private final DigestMetrics.OfGroup digests;
+    private final DigestMetrics digests;
     private final Consumer<Boolean> leaderKnown;
     private boolean isStalled;
 
@@ -36,7 +37,7 @@ public final class NodeEvents implements ReplicaObserver {
     public NodeEvents(
             GroupId group,
             NodeMetrics metrics,
-            DigestMetrics.OfGroup digests,
+            DigestMetrics digests,
             Consumer<Boolean> leaderKnown) {
         this.group = group;
         this.log = new GroupLogger(LoggerFactory.getLogger(NodeEvents.class), group);
@@ -57,11 +58,11 @@ public final class NodeEvents implements ReplicaObserver {
                 if (group.isFirst()) leaderKnown.accept(changed.leader().isPresent());
             }
             case Event.CampaignBegan began -> {
-                if (group.isFirst()) metrics.campaignBegan();
+                if (group.isFirst()) metrics.count(CountedEvent.CAMPAIGN_BEGAN);
                 log.info("campaign term={} why={}", began.round(), began.why());
             }
             case Event.SteppedDown down -> {
-                if (group.isFirst()) metrics.steppedDown();
+                if (group.isFirst()) metrics.count(CountedEvent.STEPPED_DOWN);
                 log.info("stepped down term={} why={}", down.round(), down.why());
             }
             case Event.MembersChanged changed -> {
@@ -82,7 +83,7 @@ public final class NodeEvents implements ReplicaObserver {
                                     + " give a new node a new id",
                             removed.by());
             case Event.HoleFound found -> {
-                metrics.repairs().holeFound();
+                metrics.count(CountedEvent.JOURNAL_HOLE_FOUND);
                 log.error(
                         "mending: the journal has lost records after entry {}. The other members"
                                 + " send the log again, and this node does not vote until it has"
@@ -92,7 +93,7 @@ public final class NodeEvents implements ReplicaObserver {
                         found.round());
             }
             case Event.Repaired repaired -> {
-                metrics.repairs().repaired();
+                metrics.count(CountedEvent.JOURNAL_REPAIRED);
                 log.info(
                         "mended: the log is complete up to entry {}, and this node votes again",
                         repaired.last().index());
@@ -125,7 +126,7 @@ public final class NodeEvents implements ReplicaObserver {
     public void snapshot(SnapshotEvent event) {
         switch (event) {
             case SnapshotEvent.Taken taken -> {
-                metrics.snapshots().taken();
+                metrics.count(CountedEvent.SNAPSHOT_TAKEN);
                 log.info(
                         "snapshot taken index={} bytes={} files={}",
                         taken.index(),
@@ -140,7 +141,7 @@ public final class NodeEvents implements ReplicaObserver {
                             began.index(),
                             began.bytes());
             case SnapshotEvent.Sent sent -> {
-                metrics.snapshots().sent(sent.bytesSent(), sent.nanos());
+                metrics.snapshotSent(sent.bytesSent(), sent.nanos());
                 log.info(
                         "snapshot sent to={} index={} bytes={} seconds={}",
                         sent.to(),
@@ -149,7 +150,7 @@ public final class NodeEvents implements ReplicaObserver {
                         seconds(sent.nanos()));
             }
             case SnapshotEvent.NotSent not -> {
-                metrics.snapshots().notSent();
+                metrics.count(CountedEvent.SNAPSHOT_NOT_SENT);
                 log.warn("snapshot not sent to={} why={}", not.to(), not.why());
             }
             case SnapshotEvent.ReceivingBegan began ->
@@ -160,11 +161,11 @@ public final class NodeEvents implements ReplicaObserver {
                             began.bytes(),
                             began.bytesHeld());
             case SnapshotEvent.CorruptFile damaged -> {
-                metrics.repairs().fileCorrupt();
+                metrics.count(CountedEvent.SNAPSHOT_FILE_CORRUPT);
                 log.warn("snapshot from={}: {} is damaged", damaged.from(), damaged.file());
             }
             case SnapshotEvent.Installed installed -> {
-                metrics.snapshots().installed(installed.bytes(), installed.nanos());
+                metrics.snapshotInstalled(installed.bytes(), installed.nanos());
                 log.info(
                         "snapshot installed from={} index={} bytes={} seconds={}",
                         installed.from(),
@@ -173,7 +174,7 @@ public final class NodeEvents implements ReplicaObserver {
                         seconds(installed.nanos()));
             }
             case SnapshotEvent.NotInstalled not -> {
-                metrics.snapshots().notInstalled();
+                metrics.count(CountedEvent.SNAPSHOT_NOT_INSTALLED);
                 log.warn("snapshot not installed from={} why={}", not.from(), not.why());
             }
         }
@@ -247,7 +248,7 @@ public final class NodeEvents implements ReplicaObserver {
 
     @Override
     public void applied(int entries, long appliedIndex) {
-        metrics.groups().applied(entries);
+        metrics.count(CountedEvent.ENTRY_APPLIED, entries);
         if (isStalled) log.info("the store takes writes again: applied={}", appliedIndex);
         isStalled = false;
     }
@@ -255,7 +256,7 @@ public final class NodeEvents implements ReplicaObserver {
     @Override
     public void storeStalled() {
         if (!isStalled) {
-            metrics.storeStalled();
+            metrics.count(CountedEvent.STORE_STALLED);
             log.warn("the store is busy: committed entries wait to be applied");
         }
         isStalled = true;
@@ -263,12 +264,12 @@ public final class NodeEvents implements ReplicaObserver {
 
     @Override
     public void failed(Failure failure, int requests) {
-        metrics.proposalsFailed(requests);
+        metrics.count(CountedEvent.PROPOSAL_FAILED, requests);
     }
 
     @Override
     public void readsFailed(Failure failure, int reads) {
         if (failure instanceof Failure.Behind) metrics.sessionWaitsFailed(reads);
-        else metrics.readsFailed(reads);
+        else metrics.count(CountedEvent.READ_FAILED, reads);
     }
 }

@@ -31,13 +31,13 @@ class NodeMetricsTest {
     private static final NodeId N3 = new NodeId("n3");
 
     private final AtomicReference<NodeSample> now = new AtomicReference<>();
-    private DigestMetrics.OfGroup digests;
+    private DigestMetrics digests;
     private NodeMetrics metrics;
 
     @BeforeEach
     void make() {
         metrics = new NodeMetrics(N1, "0.1.0");
-        digests = metrics.digests().ofNewGroup();
+        digests = new DigestMetrics(metrics);
         now.set(follower());
         metrics.watch(List.of(N1, N2, N3), () -> now.get().replica(), now::get);
     }
@@ -187,9 +187,9 @@ class NodeMetricsTest {
 
     @Test
     void repairsAreCounted() {
-        metrics.repairs().holeFound();
-        metrics.repairs().repaired();
-        metrics.repairs().fileCorrupt();
+        metrics.count(CountedEvent.JOURNAL_HOLE_FOUND);
+        metrics.count(CountedEvent.JOURNAL_REPAIRED);
+        metrics.count(CountedEvent.SNAPSHOT_FILE_CORRUPT);
         digests.quarantined();
         assertEquals(1, read("quorate_state_unsound"));
         digests.replaced();
@@ -212,12 +212,12 @@ class NodeMetricsTest {
     @Test
     void eventsAreCounted() {
         for (int group : List.of(1, 1, 2)) metrics.leaderChanged(new GroupId(group));
-        metrics.proposalsFailed(3);
-        metrics.readsFailed(4);
+        metrics.count(CountedEvent.PROPOSAL_FAILED, 3);
+        metrics.count(CountedEvent.READ_FAILED, 4);
         metrics.sessionWaitsFailed(1);
-        metrics.campaignBegan();
-        metrics.steppedDown();
-        metrics.storeStalled();
+        metrics.count(CountedEvent.CAMPAIGN_BEGAN);
+        metrics.count(CountedEvent.STEPPED_DOWN);
+        metrics.count(CountedEvent.STORE_STALLED);
         assertEquals(2, read("quorate_server_leader_changes_seen_total"));
         assertEquals(3, read("quorate_groups_leader_changes_total"));
         assertEquals(3, read("quorate_server_proposals_failed_total"));

@@ -80,7 +80,7 @@ final class NodeStatsTest {
         var underway = new InFlightStats(0, 0, 3, 2, 0, List.of(), Optional.empty(), 0);
         var replica = new ReplicaStatus(engine, 9_000, 1, 0, HistoryStatus.WHOLE, underway);
         return new GroupSample(
-                new GroupId(number), "k" + number, replica, number, metrics.digests().ofNewGroup());
+                new GroupId(number), "k" + number, replica, number, new DigestMetrics(metrics));
     }
 
     private double read(String series) {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
+import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
@@ -33,7 +34,7 @@ final class NodeEventsTest {
         var metrics = new NodeMetrics(N1, "0.1.0");
         try {
             for (GroupId group : List.of(GroupId.FIRST, new GroupId(7))) {
-                new NodeEvents(group, metrics, metrics.digests().ofNewGroup(), _ -> {})
+                new NodeEvents(group, metrics, new DigestMetrics(metrics), _ -> {})
                         .event(new Event.MalformedMessage(N1, "empty"));
             }
         } finally {
