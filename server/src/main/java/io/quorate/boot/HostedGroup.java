@@ -9,8 +9,6 @@ import io.quorate.adapter.metrics.GroupSample;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.api.grpc.ServedGroup;
 import io.quorate.boot.config.KvdConfig;
-import io.quorate.boot.console.EventFormatter;
-import io.quorate.boot.log.CompositeObserver;
 import io.quorate.boot.log.NodeEvents;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.core.NodeId;
@@ -84,10 +82,14 @@ final class HostedGroup implements HostedReplica {
                         WatchLimits.defaults(),
                         shares.watches());
         this.digests = new DigestMetrics(node.metrics());
-        var observers =
-                new CompositeObserver(
-                        new NodeEvents(id, node.metrics(), digests, node.servers()::setHasLeader),
-                        new EventFormatter(id, kind, node.events()));
+        var events =
+                new NodeEvents(
+                        id,
+                        kind,
+                        node.events(),
+                        node.metrics(),
+                        digests,
+                        node.servers()::setHasLeader);
         StateWorker work = states.work();
         var ports =
                 new ReplicaPorts(
@@ -97,7 +99,7 @@ final class HostedGroup implements HostedReplica {
                         work,
                         work,
                         work,
-                        observers,
+                        events,
                         watches);
         this.replica =
                 new Replica(

@@ -8,14 +8,10 @@ import org.slf4j.Logger;
  * Logs lines that begin with the number of their group, unless that is 1. A group has no logger of
  * its own, because the logging library would keep it after the group has ended.
  */
-final class GroupLogger {
-
-    private final Logger log;
-    private final String prefix;
+record GroupLogger(Logger log, String prefix) {
 
     GroupLogger(Logger log, GroupId group) {
-        this.log = log;
-        this.prefix = group.isFirst() ? "" : "group=" + group.value() + " ";
+        this(log, group.isFirst() ? "" : "group=" + group.value() + " ");
     }
 
     void debug(String line, Object... arguments) {

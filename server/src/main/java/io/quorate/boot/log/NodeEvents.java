@@ -3,8 +3,11 @@ package io.quorate.boot.log;
 import io.quorate.adapter.metrics.CountedEvent;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.boot.console.RecentEvents;
+import io.quorate.boot.console.RecentEvents.Kind;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
@@ -20,12 +23,16 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Logs and counts the events of a replica. */
+/**
+ * Reports each event of one replica: as a log line, in the metrics, and as a sentence in the web
+ * console. Runs on the event loop.
+ */
 public final class NodeEvents implements ReplicaObserver {
 
     private final GroupId group;
+    private final EngineKind engine;
     private final GroupLogger log;
-
+    private final RecentEvents console;
     private final NodeMetrics metrics;
     private final DigestMetrics digests;
     private final Consumer<Boolean> leaderKnown;
@@ -36,10 +43,14 @@ public final class NodeEvents implements ReplicaObserver {
      */
     public NodeEvents(
             GroupId group,
+            EngineKind engine,
+            RecentEvents console,
             NodeMetrics metrics,
             DigestMetrics digests,
             Consumer<Boolean> leaderKnown) {
         this.group = group;
+        this.engine = engine;
+        this.console = console;
         this.log = new GroupLogger(LoggerFactory.getLogger(NodeEvents.class), group);
         this.metrics = metrics;
         this.digests = digests;
@@ -52,36 +63,50 @@ public final class NodeEvents implements ReplicaObserver {
             case Event.RoleChanged changed ->
                     log.info("role={} term={}", changed.role(), changed.round());
             case Event.LeaderChanged changed -> {
+                String leads = " leads in " + round(changed.round());
+                show(
+                        Kind.ELECTION,
+                        changed.leader()
+                                .map(node -> node + leads)
+                                .orElse("this node knows no leader"));
                 String leader = changed.leader().map(NodeId::name).orElse("none");
                 log.info("leader={} term={}", leader, changed.round());
                 if (changed.leader().isPresent()) metrics.leaderChanged(group);
                 if (group.isFirst()) leaderKnown.accept(changed.leader().isPresent());
             }
-            case Event.CampaignBegan began -> {
+            case Event.CampaignBegan(long term, String why) -> {
                 if (group.isFirst()) metrics.count(CountedEvent.CAMPAIGN_BEGAN);
-                log.info("campaign term={} why={}", began.round(), began.why());
+                log.info("campaign term={} why={}", term, why);
+                show(Kind.ELECTION, "this node stands for election in " + round(term) + ": " + why);
             }
-            case Event.SteppedDown down -> {
+            case Event.SteppedDown(long term, String why) -> {
                 if (group.isFirst()) metrics.count(CountedEvent.STEPPED_DOWN);
-                log.info("stepped down term={} why={}", down.round(), down.why());
+                log.info("stepped down term={} why={}", term, why);
+                show(Kind.ELECTION, "this node stepped down in " + round(term) + ": " + why);
             }
-            case Event.MembersChanged changed -> {
-                log.info("members index={} {}", changed.index(), format(changed.members()));
-                if (group.isFirst()) metrics.peers().members(changed.members().ids());
+            case Event.MembersChanged(long index, Members members) -> {
+                log.info("members index={} {}", index, format(members));
+                if (group.isFirst()) metrics.peers().members(members.ids());
+                show(Kind.MEMBERS, describe(members));
             }
-            case Event.TransferBegan began ->
-                    log.info("transferring leadership term={} to={}", began.round(), began.to());
-            case Event.TransferFailed failed ->
-                    log.warn(
-                            "leadership transfer failed term={} to={}",
-                            failed.round(),
-                            failed.to());
-            case Event.Removed removed ->
-                    log.error(
-                            "{} reports that this node was removed from the cluster: stop it once"
-                                    + " 'kvctl member list' shows no change under way, and"
-                                    + " give a new node a new id",
-                            removed.by());
+            case Event.TransferBegan(long term, NodeId to) -> {
+                log.info("transferring leadership term={} to={}", term, to);
+                show(Kind.ELECTION, "this node hands over the leadership to " + to);
+            }
+            case Event.TransferFailed(long term, NodeId to) -> {
+                log.warn("leadership transfer failed term={} to={}", term, to);
+                show(
+                        Kind.ELECTION,
+                        "this node could not hand over the leadership to " + to + " in time");
+            }
+            case Event.Removed(NodeId by) -> {
+                log.error(
+                        "{} reports that this node was removed from the cluster: stop it once"
+                                + " 'kvctl member list' shows no change under way, and"
+                                + " give a new node a new id",
+                        by);
+                show(Kind.ALARM, by + " reports that this node was removed from the cluster");
+            }
             case Event.HoleFound found -> {
                 metrics.count(CountedEvent.JOURNAL_HOLE_FOUND);
                 log.error(
@@ -91,16 +116,42 @@ public final class NodeEvents implements ReplicaObserver {
                                 + " disk",
                         found.last().index(),
                         found.round());
+                show(Kind.ALARM, "the journal has lost records: the other members send them again");
             }
             case Event.Repaired repaired -> {
                 metrics.count(CountedEvent.JOURNAL_REPAIRED);
                 log.info(
                         "mended: the log is complete up to entry {}, and this node votes again",
                         repaired.last().index());
+                show(Kind.MEMBERS, "the journal is complete again");
             }
             case Event.MalformedMessage malformed ->
                     log.warn("dropped from={} why={}", malformed.from(), malformed.why());
         }
+    }
+
+    /**
+     * Adds an event to the console. Groups other than 1 add only alarms, or they would flood it.
+     */
+    private void show(Kind kind, String text) {
+        if (group.isFirst()) console.add(kind, text);
+        else if (kind == Kind.ALARM) console.add(kind, "group " + group.value() + ": " + text);
+    }
+
+    private String round(long number) {
+        return engine.roundWord() + " " + number;
+    }
+
+    private static String describe(Members members) {
+        String names =
+                members.members().stream()
+                        .map(member -> member.id().name())
+                        .collect(Collectors.joining(", "));
+        return switch (members.phase()) {
+            case SETTLED -> "the members are " + names;
+            case CATCHING_UP -> "the members are changing; now they are " + names;
+            case JOINT -> "old and new members decide together: " + names;
+        };
     }
 
     private static String format(Members members) {
@@ -132,50 +183,63 @@ public final class NodeEvents implements ReplicaObserver {
                         taken.index(),
                         taken.bytes(),
                         taken.files());
+                show(Kind.SNAPSHOT, "this node took a snapshot at entry " + taken.index());
             }
-            case SnapshotEvent.NotTaken _ -> log.error("cannot take a snapshot: is the disk full?");
-            case SnapshotEvent.SendingBegan began ->
-                    log.info(
-                            "snapshot offered to={} index={} bytes={}",
-                            began.to(),
-                            began.index(),
-                            began.bytes());
-            case SnapshotEvent.Sent sent -> {
-                metrics.snapshotSent(sent.bytesSent(), sent.nanos());
+            case SnapshotEvent.NotTaken _ -> {
+                log.error("cannot take a snapshot: is the disk full?");
+                show(Kind.ALARM, "this node could not take a snapshot: see its log");
+            }
+            case SnapshotEvent.SendingBegan(NodeId to, long index, long bytes) -> {
+                log.info("snapshot offered to={} index={} bytes={}", to, index, bytes);
+                show(Kind.SNAPSHOT, "this node sends " + to + " a snapshot");
+            }
+            case SnapshotEvent.Sent(NodeId to, long index, long bytes, long nanos) -> {
+                metrics.snapshotSent(bytes, nanos);
                 log.info(
                         "snapshot sent to={} index={} bytes={} seconds={}",
-                        sent.to(),
-                        sent.index(),
-                        sent.bytesSent(),
-                        seconds(sent.nanos()));
+                        to,
+                        index,
+                        bytes,
+                        seconds(nanos));
+                show(Kind.SNAPSHOT, to + " has the snapshot of entry " + index);
             }
-            case SnapshotEvent.NotSent not -> {
+            case SnapshotEvent.NotSent(NodeId to, String why) -> {
                 metrics.count(CountedEvent.SNAPSHOT_NOT_SENT);
-                log.warn("snapshot not sent to={} why={}", not.to(), not.why());
+                log.warn("snapshot not sent to={} why={}", to, why);
+                show(Kind.SNAPSHOT, to + " did not get a snapshot: " + why);
             }
-            case SnapshotEvent.ReceivingBegan began ->
-                    log.info(
-                            "snapshot comes from={} index={} bytes={} held={}",
-                            began.from(),
-                            began.index(),
-                            began.bytes(),
-                            began.bytesHeld());
-            case SnapshotEvent.CorruptFile damaged -> {
+            case SnapshotEvent.ReceivingBegan(NodeId from, long index, long bytes, long held) -> {
+                log.info(
+                        "snapshot comes from={} index={} bytes={} held={}",
+                        from,
+                        index,
+                        bytes,
+                        held);
+                show(Kind.SNAPSHOT, from + " sends this node a snapshot");
+            }
+            case SnapshotEvent.CorruptFile(NodeId from, String file) -> {
                 metrics.count(CountedEvent.SNAPSHOT_FILE_CORRUPT);
-                log.warn("snapshot from={}: {} is damaged", damaged.from(), damaged.file());
+                log.warn("snapshot from={}: {} is damaged", from, file);
+                show(Kind.SNAPSHOT, from + " sent a damaged file; this node asks for it again");
             }
-            case SnapshotEvent.Installed installed -> {
-                metrics.snapshotInstalled(installed.bytes(), installed.nanos());
+            case SnapshotEvent.Installed(NodeId from, long index, long bytes, long nanos) -> {
+                metrics.snapshotInstalled(bytes, nanos);
                 log.info(
                         "snapshot installed from={} index={} bytes={} seconds={}",
-                        installed.from(),
-                        installed.index(),
-                        installed.bytes(),
-                        seconds(installed.nanos()));
+                        from,
+                        index,
+                        bytes,
+                        seconds(nanos));
+                show(
+                        Kind.SNAPSHOT,
+                        "this node has installed a snapshot of entry " + index + " from " + from);
             }
-            case SnapshotEvent.NotInstalled not -> {
+            case SnapshotEvent.NotInstalled(NodeId from, String why) -> {
                 metrics.count(CountedEvent.SNAPSHOT_NOT_INSTALLED);
-                log.warn("snapshot not installed from={} why={}", not.from(), not.why());
+                log.warn("snapshot not installed from={} why={}", from, why);
+                show(
+                        Kind.SNAPSHOT,
+                        "this node did not install a snapshot from " + from + ": " + why);
             }
         }
     }
@@ -193,31 +257,39 @@ public final class NodeEvents implements ReplicaObserver {
                         majority.isEmpty()
                                 ? "a member of the majority, or has found its own sound"
                                 : "one of " + majority);
+                show(
+                        Kind.ALARM,
+                        "this node's data is wrong: it serves no reads until the data is"
+                                + " replaced");
             }
             case DigestEvent.Replaced _ -> {
                 digests.replaced();
                 log.info("this node has received sound data, and serves reads again");
+                show(Kind.SNAPSHOT, "this node has sound data again");
             }
             case DigestEvent.Cleared _ -> {
                 digests.cleared();
                 log.info(
                         "this node has read all its data, found no damage, and serves reads again");
+                show(Kind.SNAPSHOT, "this node has found its data sound");
             }
-            case DigestEvent.Scrubbed(long bytes, long nanos, var result) -> {
-                switch (result) {
-                    case INTACT -> digests.scrubbed(bytes);
-                    case CORRUPT -> {
-                        digests.foundCorruption(bytes);
-                        log.error(
-                                "the store is damaged: some rows differ from what this node wrote:"
-                                        + " read bytes={}",
-                                bytes);
-                    }
-                    case ABORTED -> {}
-                }
-                log.debug("scrub {} bytes={} seconds={}", result, bytes, seconds(nanos));
-            }
+            case DigestEvent.Scrubbed scrub -> scrubbed(scrub);
         }
+    }
+
+    private void scrubbed(DigestEvent.Scrubbed scrub) {
+        long bytes = scrub.bytes();
+        switch (scrub.result()) {
+            case INTACT -> digests.scrubbed(bytes);
+            case CORRUPT -> {
+                digests.foundCorruption(bytes);
+                String damage = "the store is damaged: some rows differ from what this node wrote";
+                log.error("{}: read bytes={}", damage, bytes);
+                show(Kind.ALARM, damage);
+            }
+            case ABORTED -> {}
+        }
+        log.debug("scrub {} bytes={} seconds={}", scrub.result(), bytes, seconds(scrub.nanos()));
     }
 
     private void compared(long index, DigestVerdict verdict) {
@@ -230,6 +302,7 @@ public final class NodeEvents implements ReplicaObserver {
                         index,
                         nodes,
                         majority);
+                show(Kind.ALARM, "these members have other data than the majority: " + nodes);
             }
             case DigestVerdict.Diverged _ -> {
                 digests.diverged();
@@ -238,6 +311,10 @@ public final class NodeEvents implements ReplicaObserver {
                                 + " takes no writes. Run 'kvctl digest', and see 'End a division'"
                                 + " in docs/operators/corruption.md",
                         index);
+                show(
+                        Kind.ALARM,
+                        "the members have different data and no majority agrees: the cluster"
+                                + " takes no writes");
             }
         }
     }
@@ -258,6 +335,7 @@ public final class NodeEvents implements ReplicaObserver {
         if (!isStalled) {
             metrics.count(CountedEvent.STORE_STALLED);
             log.warn("the store is busy: committed entries wait to be applied");
+            show(Kind.ALARM, "the store is busy: committed entries wait to be applied");
         }
         isStalled = true;
     }

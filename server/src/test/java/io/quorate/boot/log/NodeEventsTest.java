@@ -9,7 +9,9 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.boot.console.RecentEvents;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 
@@ -34,7 +36,13 @@ final class NodeEventsTest {
         var metrics = new NodeMetrics(N1, "0.1.0");
         try {
             for (GroupId group : List.of(GroupId.FIRST, new GroupId(7))) {
-                new NodeEvents(group, metrics, new DigestMetrics(metrics), _ -> {})
+                new NodeEvents(
+                                group,
+                                EngineKind.RAFT,
+                                new RecentEvents(),
+                                metrics,
+                                new DigestMetrics(metrics),
+                                _ -> {})
                         .event(new Event.MalformedMessage(N1, "empty"));
             }
         } finally {

@@ -3,6 +3,9 @@ package io.quorate.boot.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.adapter.http.JsonText;
+import io.quorate.adapter.metrics.DigestMetrics;
+import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.boot.log.NodeEvents;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.EngineKind;
@@ -10,6 +13,7 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.digest.DigestEvent;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -18,15 +22,27 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-class EventFormatterTest {
+class RecentEventsTest {
 
     private static final NodeId N2 = new NodeId("n2");
     private static final Pattern TOLD =
             Pattern.compile("\"kind\":\"(\\w+)\",\"text\":\"([^\"]*)\",\"times\":(\\d+)");
 
     private final RecentEvents happenings = new RecentEvents();
-    private final EventFormatter sentences =
-            new EventFormatter(GroupId.FIRST, EngineKind.RAFT, happenings);
+    private final NodeMetrics metrics = new NodeMetrics(N2, "0.1.0");
+    private final NodeEvents sentences =
+            new NodeEvents(
+                    GroupId.FIRST,
+                    EngineKind.RAFT,
+                    happenings,
+                    metrics,
+                    new DigestMetrics(metrics),
+                    _ -> {});
+
+    @AfterEach
+    void close() {
+        metrics.close();
+    }
 
     /** Kind, sentence and how often, the oldest first. */
     private List<String> told() {
