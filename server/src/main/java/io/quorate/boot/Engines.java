@@ -28,21 +28,17 @@ final class Engines {
             LogMemory memory) {
         long timeout = config.electionTimeout().toNanos();
         long heartbeat = config.heartbeat().toNanos();
-        boolean hasLease =
-                switch (config.leaderLease()) {
-                    case ON -> true;
-                    case OFF -> false;
-                };
+
         // Seed randomly: with equal timeouts on all members, every election would split the vote.
         var random = new SplittableRandom(new SecureRandom().nextLong());
         return switch (kind) {
             case RAFT -> {
-                ReadLease lease = hasLease ? ReadLease.ON : ReadLease.OFF;
+                ReadLease lease = config.hasLeaderLease() ? ReadLease.ON : ReadLease.OFF;
                 RaftConfig raft = RaftConfig.defaults().withTimes(timeout, heartbeat).with(lease);
                 yield new RaftEngine(raft, self, recovered, random, memory);
             }
             case PAXOS -> {
-                long lease = hasLease ? timeout : 0;
+                long lease = config.hasLeaderLease() ? timeout : 0;
                 var paxos = new PaxosConfig(timeout, heartbeat, lease, PaxosConfig.Bounds.DEFAULTS);
                 yield new PaxosEngine(paxos, self, recovered, random, memory);
             }

@@ -1,5 +1,8 @@
 package io.quorate.boot.config;
 
+import static io.quorate.boot.config.InvalidSettingException.invalid;
+import static io.quorate.boot.config.InvalidSettingException.quoted;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -53,11 +56,7 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
     }
 
     private static ConfigFile unreadable(Path path, String why) {
-        String problem =
-                "cannot read the config file "
-                        + InvalidSettingException.quoted(path.toString())
-                        + ": "
-                        + why;
+        String problem = "cannot read the config file " + quoted(path.toString()) + ": " + why;
         return new ConfigFile(Map.of(), List.of(problem));
     }
 
@@ -67,7 +66,7 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
     static ConfigFile parse(String name, String text) {
         Map<Setting, RawSetting> settings = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        List<String> lines = withoutByteOrderMark(text).lines().toList();
+        List<String> lines = text.replaceFirst("^\uFEFF", "").lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = COMMENT.matcher(lines.get(i)).replaceFirst("").strip();
             if (line.isEmpty()) continue;
@@ -81,18 +80,10 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
         return new ConfigFile(settings, problems);
     }
 
-    private static String withoutByteOrderMark(String text) {
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    }
-
     private static void parseLine(String line, String origin, Map<Setting, RawSetting> settings)
             throws InvalidSettingException {
         Matcher parts = LINE.matcher(line);
-        if (!parts.matches()) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(line)
-                            + " is neither `key: value` nor `key = value`");
-        }
+        if (!parts.matches()) throw invalid(line, "is neither `key: value` nor `key = value`");
         Setting setting = setting(parts.group(1));
         String value = parts.group(2);
         if (value.startsWith("\"") || value.startsWith("'")) {
@@ -112,12 +103,8 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
 
     private static Setting setting(String key) throws InvalidSettingException {
         var known = Setting.ofKey(key);
-        if (known.isEmpty()) {
-            throw new InvalidSettingException(
-                    "unknown key "
-                            + InvalidSettingException.quoted(key)
-                            + NameSuggestions.hint(key, Setting.keys()));
-        }
-        return known.get();
+        if (known.isPresent()) return known.get();
+        throw new InvalidSettingException(
+                "unknown key " + quoted(key) + NameSuggestions.hint(key, Setting.keys()));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.boot.config;
 
-import java.util.ArrayList;
+import static io.quorate.boot.config.InvalidSettingException.quoted;
+
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,11 +13,8 @@ import java.util.regex.Pattern;
  * Kubernetes sets for neighbouring services are ignored. For a service named {@code kvd-0} these
  * are {@code KVD_0_SERVICE_HOST}, {@code KVD_0_SERVICE_PORT}, {@code KVD_0_PORT=tcp://...} and
  * others.
- *
- * @param settings the settings in the environment
- * @param problems what is wrong with them, one line each
  */
-record EnvironmentSettings(Map<Setting, RawSetting> settings, List<String> problems) {
+final class EnvironmentSettings {
 
     /**
      * Variables to ignore: the launcher's JVM options, and those that Kubernetes injects for a
@@ -39,7 +37,10 @@ record EnvironmentSettings(Map<Setting, RawSetting> settings, List<String> probl
 
     private static final Pattern LINK = Pattern.compile("(tcp|udp|sctp)://.*");
 
+    private EnvironmentSettings() {}
+
     private static boolean isSetting(String name, String value) {
+        if (!name.startsWith(Setting.VARIABLE_PREFIX)) return false;
         boolean isLink =
                 KUBERNETES_SERVICE_PORT.matcher(name).matches() && LINK.matcher(value).matches();
         return !isLink
@@ -47,26 +48,19 @@ record EnvironmentSettings(Map<Setting, RawSetting> settings, List<String> probl
                 && !KUBERNETES_SERVICE.matcher(name).matches();
     }
 
-    static EnvironmentSettings read(Map<String, String> variables) {
+    /** Returns the settings, and adds a line to the problems for each unknown variable. */
+    static Map<Setting, RawSetting> read(Map<String, String> variables, List<String> problems) {
         Map<Setting, RawSetting> settings = new TreeMap<>();
-        Map<String, String> unknown = new TreeMap<>();
-        for (var variable : variables.entrySet()) {
-            String name = variable.getKey();
-            if (name.startsWith(Setting.VARIABLE_PREFIX) && isSetting(name, variable.getValue())) {
-                unknown.put(name, variable.getValue());
-            }
-        }
+        Map<String, String> unknown = new TreeMap<>(variables);
+        unknown.keySet().removeIf(name -> !isSetting(name, variables.get(name)));
         for (Setting setting : Setting.values()) {
             String value = unknown.remove(setting.variable());
             if (value != null) settings.put(setting, new RawSetting(value, setting.variable()));
         }
-        List<String> problems = new ArrayList<>();
         for (String name : unknown.keySet()) {
-            problems.add(
-                    "unknown environment variable "
-                            + InvalidSettingException.quoted(name)
-                            + NameSuggestions.hint(name, Setting.variables()));
+            String hint = NameSuggestions.hint(name, Setting.variables());
+            problems.add("unknown environment variable " + quoted(name) + hint);
         }
-        return new EnvironmentSettings(settings, problems);
+        return settings;
     }
 }

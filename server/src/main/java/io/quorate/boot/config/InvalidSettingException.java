@@ -8,8 +8,16 @@ final class InvalidSettingException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
+    /** How many characters of an invalid text a message repeats. */
+    private static final int QUOTED_CHARACTERS_MAX = 200;
+
     InvalidSettingException(String why) {
         super(why, null, false, false);
+    }
+
+    /** Creates an exception whose message is the quoted text, followed by the reason. */
+    static InvalidSettingException invalid(String text, String why) {
+        return new InvalidSettingException(quoted(text) + " " + why);
     }
 
     /** Quotes user input for a message: shortened, and without control characters. */
@@ -22,7 +30,4 @@ final class InvalidSettingException extends Exception {
         if (text.codePointCount(0, text.length()) > QUOTED_CHARACTERS_MAX) shown.append("...");
         return shown.append('\'').toString();
     }
-
-    /** How much of a refused text a message repeats, in characters. */
-    private static final int QUOTED_CHARACTERS_MAX = 200;
 }

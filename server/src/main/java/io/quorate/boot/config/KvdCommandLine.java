@@ -1,6 +1,6 @@
 package io.quorate.boot.config;
 
-import io.quorate.boot.config.SettingsReader.Result;
+import static io.quorate.boot.config.InvalidSettingException.quoted;
 
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -11,12 +11,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 
 /**
  * Reads the command line of {@code kvd}. The result is a checked configuration, or a text to print.
@@ -32,7 +30,6 @@ public final class KvdCommandLine {
     /** What a command line asks for. */
     public sealed interface Action {
 
-        /** Run a node. */
         record Run(KvdConfig config) implements Action {}
 
         /** Turn this stopped node into the cluster's only member, then exit. */
@@ -83,21 +80,16 @@ public final class KvdCommandLine {
         }
         List<String> problems = repeatedFlags(flags);
         Map<Setting, RawSetting> given = mergeSettings(flags, environment, problems);
-        return switch (SettingsReader.read(given)) {
-            case Result.Invalid invalid -> {
-                problems.addAll(invalid.problems());
-                yield new Action.UsageError(problems);
-            }
-            case Result.Valid valid -> {
-                if (!problems.isEmpty()) yield new Action.UsageError(problems);
-                if (flags.hasMatchedOption(PRINT_CONFIG)) {
-                    yield new Action.Print(EffectiveConfig.format(valid.config(), given));
-                }
-                yield flags.hasMatchedOption(SOLE_SURVIVOR)
-                        ? new Action.MakeSoleSurvivor(valid.config())
-                        : new Action.Run(valid.config());
-            }
-        };
+        var reader = new SettingsReader(given);
+        Optional<KvdConfig> valid = reader.config();
+        problems.addAll(reader.problems());
+        if (!problems.isEmpty()) return new Action.UsageError(problems);
+        KvdConfig config = valid.orElseThrow();
+        if (flags.hasMatchedOption(PRINT_CONFIG))
+            return new Action.Print(EffectiveConfig.format(config, given));
+        return flags.hasMatchedOption(SOLE_SURVIVOR)
+                ? new Action.MakeSoleSurvivor(config)
+                : new Action.Run(config);
     }
 
     /** Finds flags that are given twice, which picocli silently accepts in an option group. */
@@ -113,27 +105,19 @@ public final class KvdCommandLine {
 
     private static Map<Setting, RawSetting> mergeSettings(
             ParseResult flags, Map<String, String> environment, List<String> problems) {
-        Map<Setting, RawSetting> byFlag = new TreeMap<>();
+        Map<Setting, RawSetting> given = EnvironmentSettings.read(environment, problems);
         for (Setting setting : Setting.values()) {
             String value = flags.matchedOptionValue(setting.flag(), null);
-            if (value != null) byFlag.put(setting, new RawSetting(value, setting.flag()));
+            if (value != null) given.put(setting, new RawSetting(value, setting.flag()));
         }
-        EnvironmentSettings variables = EnvironmentSettings.read(environment);
-        problems.addAll(variables.problems());
-        Map<Setting, RawSetting> given = new TreeMap<>(variables.settings());
-        given.putAll(byFlag);
         RawSetting config = given.get(Setting.CONFIG);
         if (config == null) return given;
         try {
-            ConfigFile file = ConfigFile.read(Path.of(config.text()));
+            ConfigFile file = ConfigFile.read(SettingParsers.file(config.text()));
             problems.addAll(file.problems());
             file.settings().forEach(given::putIfAbsent);
-        } catch (InvalidPathException noPath) {
-            problems.add(
-                    config.origin()
-                            + ": "
-                            + InvalidSettingException.quoted(config.text())
-                            + " is not a path");
+        } catch (InvalidSettingException noPath) {
+            problems.add(config.origin() + ": " + noPath.getMessage());
         }
         return given;
     }
@@ -147,24 +131,8 @@ public final class KvdCommandLine {
             for (Setting setting : Setting.values()) {
                 if (setting.group() == group) options.addArg(option(setting));
             }
-            if (group == Setting.Group.OPERATION) {
-                options.addArg(
-                        booleanFlag(
-                                        PRINT_CONFIG,
-                                        "Print each setting's value and where it comes from.")
-                                .build());
-                options.addArg(
-                        booleanFlag(
-                                        SOLE_SURVIVOR,
-                                        "Make this node, while it is down, the only member, then"
-                                                + " exit. For a cluster whose majority has lost its"
-                                                + " disks permanently. It begins a new epoch, and"
-                                                + " fences the old members.")
-                                .build());
-                options.addArg(
-                        booleanFlag("--version", "Print the version.").versionHelp(true).build());
-                options.addArg(booleanFlag("--help", "Print this help.").usageHelp(true).build());
-            }
+            if (group == Setting.Group.OPERATION)
+                actionFlags().forEach(flag -> options.addArg(flag.build()));
             spec.addArgGroup(options.build());
         }
         spec.usageMessage()
@@ -187,6 +155,18 @@ public final class KvdCommandLine {
                 .build();
     }
 
+    private static List<OptionSpec.Builder> actionFlags() {
+        return List.of(
+                booleanFlag(PRINT_CONFIG, "Print each setting's value and where it comes from."),
+                booleanFlag(
+                        SOLE_SURVIVOR,
+                        "Make this node, while it is down, the only member, then exit. For a"
+                                + " cluster whose majority has lost its disks permanently. It"
+                                + " begins a new epoch, and fences the old members."),
+                booleanFlag("--version", "Print the version.").versionHelp(true),
+                booleanFlag("--help", "Print this help.").usageHelp(true));
+    }
+
     private static OptionSpec.Builder booleanFlag(String flag, String help) {
         return OptionSpec.builder(flag).type(boolean.class).arity("0").description(help);
     }
@@ -201,11 +181,9 @@ public final class KvdCommandLine {
                 String flag = first.contains("=") ? first.substring(0, first.indexOf('=')) : first;
                 yield flag.startsWith("-")
                         ? "unknown flag "
-                                + InvalidSettingException.quoted(flag)
+                                + quoted(flag)
                                 + NameSuggestions.hint(flag, KvdHelp.flags())
-                        : "unknown argument "
-                                + InvalidSettingException.quoted(first)
-                                + ": kvd takes flags alone";
+                        : "unknown argument " + quoted(first) + ": kvd takes flags alone";
             }
             default -> String.valueOf(bad.getMessage()).replaceAll("\\s+", " ");
         };

@@ -91,17 +91,17 @@ public record KvdConfig(
             SortedMap<NodeId, Address> movedTo) {}
 
     /**
-     * How the members agree.
+     * The settings of the consensus engine.
      *
      * @param engine the consensus engine
      * @param electionTimeout the least time without a leader after which a follower campaigns
-     * @param leaderLease whether leaders serve reads under a lease
+     * @param hasLeaderLease whether leaders serve reads under a lease
      * @param heartbeat how often an idle leader sends a heartbeat
      */
     public record Consensus(
             EngineKind engine,
             Duration electionTimeout,
-            LeaderLease leaderLease,
+            boolean hasLeaderLease,
             Duration heartbeat) {
 
         /**
@@ -111,7 +111,8 @@ public record KvdConfig(
         private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
 
         /**
-         * A group's timeouts: whole multiples of group 1's, so that heartbeats are sent together.
+         * The settings for one group. Its timeouts are whole multiples of group 1's, so that the
+         * heartbeats of all groups are sent together.
          */
         public Consensus forGroup(GroupId group) {
             if (group.isFirst()) return this;
@@ -120,7 +121,7 @@ public record KvdConfig(
             return new Consensus(
                     engine,
                     electionTimeout.multipliedBy(factor),
-                    leaderLease,
+                    hasLeaderLease,
                     heartbeat.multipliedBy(factor));
         }
     }
@@ -130,9 +131,9 @@ public record KvdConfig(
      *
      * @param journalSegmentBytes the size of the journal's files
      * @param journalTailBytes how much of the journal is kept for lagging members
-     * @param historyKeep how much history is kept
      * @param snapshotBytesPerSecond how fast snapshots are sent
      * @param scrubBytesPerSecond how fast the store is read to find corrupt rows
+     * @param historyKeep how much history is kept
      * @param storeCacheBytes how much of the store's files is kept in memory
      * @param storeMemtableBytes how much new data the store collects in memory before it writes
      *     files
@@ -140,23 +141,23 @@ public record KvdConfig(
     public record Storage(
             long journalSegmentBytes,
             long journalTailBytes,
-            HistoryRetention historyKeep,
             long snapshotBytesPerSecond,
             long scrubBytesPerSecond,
+            HistoryRetention historyKeep,
             long storeCacheBytes,
             long storeMemtableBytes) {}
 
     /**
-     * What operators see and may do.
+     * The settings of the console, the log, and the HTTP and etcd APIs.
      *
-     * @param consoleWrites whether the console may change keys
+     * @param allowsConsoleWrites whether the console may change keys
      * @param logLevel how much is logged
      * @param etcdVersion the version that the etcd API reports
      * @param httpHosts extra Host header values accepted over plain HTTP, besides this node's
      *     addresses
      */
     public record Operation(
-            ConsoleWrites consoleWrites,
+            boolean allowsConsoleWrites,
             LogLevel logLevel,
             String etcdVersion,
             List<String> httpHosts) {}
@@ -182,18 +183,6 @@ public record KvdConfig(
             Optional<Path> resetRoot,
             UserLimits limits) {}
 
-    /** Whether a leader may serve reads without asking the other members. */
-    public enum LeaderLease {
-        OFF,
-        ON
-    }
-
-    /** Whether the console's page may change keys. */
-    public enum ConsoleWrites {
-        OFF,
-        ON
-    }
-
     /** How much is logged, least first. */
     public enum LogLevel {
         ERROR,
@@ -203,7 +192,6 @@ public record KvdConfig(
         TRACE
     }
 
-    /** This node. */
     public NodeId id() {
         return node.id();
     }
@@ -247,8 +235,8 @@ public record KvdConfig(
     }
 
     /**
-     * The first eight bytes of the SHA-256 of the cluster's name and its sorted members. So nodes
-     * with another list or another name belong to another cluster.
+     * Computes a cluster's id: the first eight bytes of the SHA-256 of its name and its sorted
+     * members. Nodes with another name or member list therefore belong to another cluster.
      */
     static long clusterId(String clusterName, SortedMap<NodeId, Address> initialCluster) {
         var text = new StringBuilder(clusterName);

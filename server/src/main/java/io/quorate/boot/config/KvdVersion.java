@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The release of {@code kvd}. */
+/** The version of {@code kvd}. */
 public final class KvdVersion {
 
     private static final String POM_PROPERTIES =

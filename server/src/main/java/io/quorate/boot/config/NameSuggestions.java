@@ -2,28 +2,27 @@ package io.quorate.boot.config;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /** Suggests the known name that a misspelled one probably means. */
 final class NameSuggestions {
 
-    private NameSuggestions() {}
-
-    /** The closest known name by edit distance, if that is at most a third of its length. */
-    static Optional<String> of(String unknown, List<String> known) {
-        if (unknown.length() > CHARACTERS_MAX) return Optional.empty();
-        return known.stream()
-                .min(Comparator.comparingInt(name -> editDistance(unknown, name)))
-                .filter(name -> editDistance(unknown, name) <= Math.max(1, name.length() / 3));
-    }
-
-    /** A hint to append to a message; empty if nothing is near. */
-    static String hint(String unknown, List<String> known) {
-        return of(unknown, known).map(name -> "; did you mean " + name + "?").orElse("");
-    }
-
     /** The longest name that gets a suggestion. This bounds the edit distance's cost. */
     private static final int CHARACTERS_MAX = 100;
+
+    private NameSuggestions() {}
+
+    /**
+     * A hint for an error message, with the closest known name by edit distance. It is empty if
+     * that distance is more than a third of the name's length.
+     */
+    static String hint(String unknown, List<String> known) {
+        if (unknown.length() > CHARACTERS_MAX) return "";
+        return known.stream()
+                .min(Comparator.comparingInt(name -> editDistance(unknown, name)))
+                .filter(name -> editDistance(unknown, name) <= Math.max(1, name.length() / 3))
+                .map(name -> "; did you mean " + name + "?")
+                .orElse("");
+    }
 
     /** The Levenshtein distance, computed with two rows. */
     private static int editDistance(String a, String b) {

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the ports at which other machines can speak plain text. */
+/** Finds the ports that accept connections without TLS from other machines. */
 public final class PlainTextPorts {
 
     private PlainTextPorts() {}
 
-    /** The ports that take plain text at an address that is not loopback. */
+    /** The ports that accept connections without TLS on an address other than loopback. */
     public static List<Port> exposed(KvdConfig config) {
         return Arrays.stream(Port.values())
                 .filter(port -> config.tls().mode(port) != TlsMode.ONLY)

@@ -1,5 +1,7 @@
 package io.quorate.boot.config;
 
+import static io.quorate.boot.config.InvalidSettingException.invalid;
+
 import io.quorate.wire.DurationText;
 
 import java.time.Duration;
@@ -15,15 +17,15 @@ public final class Quantities {
 
     /** A duration such as {@code 300ms} or {@code 1h30m}. */
     static Duration duration(String text) throws InvalidSettingException {
-        String shape = "a number and a unit of us, ms, s, m, h or d, as in 300ms or 1h30m";
-        return DurationText.parse(text).orElseThrow(() -> notAQuantity(text, shape));
+        String why = "is not a number and a unit of us, ms, s, m, h or d, as in 300ms or 1h30m";
+        return DurationText.parse(text).orElseThrow(() -> invalid(text, why));
     }
 
     /** A size such as {@code 64MiB}, in B, KiB, MiB or GiB; in bytes. */
     static long bytes(String text) throws InvalidSettingException {
-        String shape = "a whole number and a unit of B, KiB, MiB or GiB, as in 64MiB";
+        String why = "is not a whole number and a unit of B, KiB, MiB or GiB, as in 64MiB";
         Matcher parts = NUMBER_AND_UNIT.matcher(text);
-        if (!parts.matches()) throw notAQuantity(text, shape);
+        if (!parts.matches()) throw invalid(text, why);
         long number = Long.parseLong(parts.group(1));
         int shift =
                 switch (parts.group(2)) {
@@ -31,9 +33,9 @@ public final class Quantities {
                     case "KiB" -> 10;
                     case "MiB" -> 20;
                     case "GiB" -> 30;
-                    default -> throw notAQuantity(text, shape);
+                    default -> throw invalid(text, why);
                 };
-        if (number > Long.MAX_VALUE >> shift) throw notAQuantity(text, shape);
+        if (number > Long.MAX_VALUE >> shift) throw invalid(text, why);
         return number << shift;
     }
 
@@ -53,10 +55,5 @@ public final class Quantities {
         if (bytes % (1L << 30) == 0) return (bytes >> 30) + "GiB";
         if (bytes % (1L << 20) == 0) return (bytes >> 20) + "MiB";
         return bytes % (1L << 10) == 0 ? (bytes >> 10) + "KiB" : bytes + "B";
-    }
-
-    private static InvalidSettingException notAQuantity(String text, String shape) {
-        return new InvalidSettingException(
-                InvalidSettingException.quoted(text) + " is not " + shape);
     }
 }

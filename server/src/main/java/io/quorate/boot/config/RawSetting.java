@@ -8,6 +8,5 @@ package io.quorate.boot.config;
  */
 record RawSetting(String text, String origin) {
 
-    /** The origin of a default. */
     static final String DEFAULT = "default";
 }

@@ -1,7 +1,8 @@
 package io.quorate.boot.config;
 
-import io.quorate.boot.config.KvdConfig.ConsoleWrites;
-import io.quorate.boot.config.KvdConfig.LeaderLease;
+import static io.quorate.boot.config.InvalidSettingException.invalid;
+import static io.quorate.boot.config.Quantities.format;
+
 import io.quorate.boot.config.KvdConfig.LogLevel;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
@@ -16,22 +17,21 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Parses the text of single settings. */
 final class SettingParsers {
 
-    /** The most members. More would make a cluster slower, and no safer. */
+    /** The most members of an initial cluster. More would make it slower, and no safer. */
     static final int MEMBERS_MAX = 9;
 
     /** The shortest heartbeat interval. One event loop iteration may take a few milliseconds. */
@@ -58,19 +58,16 @@ final class SettingParsers {
     /** The maximum memory of the store's cache and of its memtables, in bytes. */
     static final long STORE_BYTES_MAX = 64L << 30;
 
-    /** The least that a journal keeps for members that lag, in bytes. */
+    /** The smallest {@code --journal-tail} (log kept for lagging members), in bytes. */
     static final long TAIL_BYTES_MIN = 1L << 20;
 
-    /** The most that a journal keeps for members that lag, in bytes: disks are no larger. */
+    /** The largest {@code --journal-tail}, in bytes: 1 TiB, the size of a whole disk. */
     static final long TAIL_BYTES_MAX = 1L << 40;
 
-    /**
-     * The lowest rate of snapshots, in bytes a second. Below it, snapshots would take too long to
-     * be of use.
-     */
+    /** The lowest rate setting, in bytes a second. A slower snapshot would be of no use. */
     static final long RATE_MIN = 64L << 10;
 
-    /** The highest rate of snapshots, in bytes a second: networks are no faster. */
+    /** The highest rate setting, in bytes a second: networks are no faster. */
     static final long RATE_MAX = 64L << 30;
 
     /** The shortest history retention: a few times the interval at which it is checked. */
@@ -79,7 +76,7 @@ final class SettingParsers {
     /** The longest history retention that can be given as a duration. */
     static final Duration HISTORY_KEEP_MAX = Duration.ofDays(100 * 365);
 
-    /** The longest wait; practically forever, for clusters that must start with all members. */
+    /** The longest {@code --new-cluster-wait}: practically forever, to wait for all members. */
     static final Duration NEW_CLUSTER_WAIT_MAX = Duration.ofDays(100 * 365);
 
     /** The fewest PBKDF2 iterations, the minimum that RFC 8018 recommends. */
@@ -97,7 +94,6 @@ final class SettingParsers {
 
     private SettingParsers() {}
 
-    /** Parses one text. */
     interface Parser<T> {
         T parse(String text) throws InvalidSettingException;
     }
@@ -107,14 +103,11 @@ final class SettingParsers {
     }
 
     static String name(String text) throws InvalidSettingException {
-        if (!NodeId.isValid(text)) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " is not a name of 1 to "
-                            + NodeId.CHARACTERS_MAX
-                            + " characters of a-z A-Z 0-9 . _ -");
-        }
-        return text;
+        if (NodeId.isValid(text)) return text;
+        throw invalid(
+                text,
+                "is not a name of 1 to %s characters of a-z A-Z 0-9 . _ -"
+                        .formatted(NodeId.CHARACTERS_MAX));
     }
 
     static SortedMap<NodeId, Address> members(String text) throws InvalidSettingException {
@@ -133,10 +126,9 @@ final class SettingParsers {
         for (String member : text.split(",", -1)) {
             int equals = member.indexOf('=');
             if (equals < 0) {
-                throw new InvalidSettingException(
-                        InvalidSettingException.quoted(member.strip())
-                                + " is not NAME=HOST:PORT, as in"
-                                + " n1=127.0.0.1:7201,n2=127.0.0.1:7202");
+                throw invalid(
+                        member.strip(),
+                        "is not NAME=HOST:PORT, as in n1=127.0.0.1:7201,n2=127.0.0.1:7202");
             }
             NodeId id = nodeId(member.substring(0, equals).strip());
             Address address = dialAddress(member.substring(equals + 1).strip());
@@ -170,23 +162,17 @@ final class SettingParsers {
         List<String> names =
                 Stream.of(text.toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip).toList();
         for (String name : names) {
-            if (name.length() > HOST_CHARACTERS_MAX || !HOST_NAME.matcher(name).matches())
-                throw new InvalidSettingException(
-                        InvalidSettingException.quoted(name) + " is no host name");
+            if (!isHostName(name)) throw invalid(name, "is no host name");
         }
         return names;
     }
 
-    static LeaderLease lease(String text) throws InvalidSettingException {
-        return onOrOff(text, LeaderLease.ON, LeaderLease.OFF);
-    }
-
-    static ConsoleWrites consoleWrites(String text) throws InvalidSettingException {
-        return onOrOff(text, ConsoleWrites.ON, ConsoleWrites.OFF);
-    }
-
     static boolean isOn(String text) throws InvalidSettingException {
-        return onOrOff(text, true, false);
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> throw invalid(text, "is neither on nor off");
+        };
     }
 
     /** Wraps the parser of a limit, so that "off" is accepted as 0. */
@@ -206,125 +192,79 @@ final class SettingParsers {
     private static long number(String text, long min, long max) throws InvalidSettingException {
         long number = text.matches("[1-9][0-9]{0,17}") ? Long.parseLong(text) : 0;
         if (number >= min && number <= max) return number;
-        throw new InvalidSettingException(
-                InvalidSettingException.quoted(text)
-                        + " is not a number from "
-                        + min
-                        + " to "
-                        + max);
+        throw invalid(text, "is not a number from " + min + " to " + max);
     }
 
-    private static <T> T onOrOff(String text, T on, T off) throws InvalidSettingException {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "on" -> on;
-            case "off" -> off;
-            default ->
-                    throw new InvalidSettingException(
-                            InvalidSettingException.quoted(text) + " is neither on nor off");
-        };
-    }
-
-    /** An address to listen on or to connect to, in lower case. Port 0 lets the system choose. */
+    /** Parses HOST:PORT, and converts it to lower case. Port 0 lets the system choose. */
     static Address address(String text) throws InvalidSettingException {
         AddressSyntax syntax = AddressSyntax.of(text.toLowerCase(Locale.ROOT));
-        Optional<String> why =
-                text.contains("/")
-                        ? Optional.of("is not HOST:PORT: leave out the scheme and the path")
-                        : whyNotAddress(syntax);
-        if (why.isEmpty()) return new Address(syntax.host(), syntax.port().orElseThrow());
-        throw new InvalidSettingException(InvalidSettingException.quoted(text) + " " + why.get());
+        if (text.contains("/"))
+            throw invalid(text, "is not HOST:PORT: leave out the scheme and the path");
+        if (syntax.portText().isEmpty()) throw invalid(text, "has no port: write HOST:PORT");
+        if (syntax.port().isEmpty())
+            throw invalid(
+                    text, "has a port that is not a number from 0 to " + AddressSyntax.PORT_MAX);
+        String host = syntax.host();
+        int port = syntax.port().orElseThrow();
+        String notIpv6 = "has no valid IPv6 address in its brackets";
+        String notHost = "has neither an IPv4 address nor a DNS name as host";
+        String why =
+                switch (syntax.kind()) {
+                    case IPV4 -> "";
+                    case IPV6 -> host.contains("%") ? notIpv6 : "";
+                    case NAME -> isHostName(host) ? "" : notHost;
+                    case INVALID_IPV4 -> notHost;
+                    case INVALID_IPV6 -> notIpv6;
+                    case UNBRACKETED_IPV6 ->
+                            "is ambiguous: write an IPv6 address in brackets, as in [::1]:7101";
+                    case MISSING -> "has no host: write 0.0.0.0:" + port + " for every interface";
+                };
+        if (!why.isEmpty()) throw invalid(text, why);
+        return new Address(host, port);
     }
 
-    private static Optional<String> whyNotAddress(AddressSyntax syntax) {
-        if (syntax.portText().isEmpty()) return Optional.of("has no port: write HOST:PORT");
-        if (syntax.port().isEmpty()) {
-            return Optional.of(
-                    "has a port that is not a number from 0 to " + AddressSyntax.PORT_MAX);
-        }
-        String host = syntax.host();
-        Optional<String> notIpv6 = Optional.of("has no valid IPv6 address in its brackets");
-        Optional<String> notHost =
-                Optional.of("has neither an IPv4 address nor a DNS name as host");
-        return switch (syntax.kind()) {
-            case IPV4 -> Optional.empty();
-            case IPV6 -> host.contains("%") ? notIpv6 : Optional.empty();
-            case NAME ->
-                    host.length() <= HOST_CHARACTERS_MAX && HOST_NAME.matcher(host).matches()
-                            ? Optional.empty()
-                            : notHost;
-            case INVALID_IPV4 -> notHost;
-            case INVALID_IPV6 -> notIpv6;
-            case UNBRACKETED_IPV6 ->
-                    Optional.of(
-                            "is ambiguous: write an IPv6 address in brackets, as in [::1]:7101");
-            case MISSING ->
-                    Optional.of(
-                            "has no host: write 0.0.0.0:"
-                                    + syntax.port().orElseThrow()
-                                    + " for every interface");
-        };
+    private static boolean isHostName(String name) {
+        return name.length() <= HOST_CHARACTERS_MAX && HOST_NAME.matcher(name).matches();
     }
 
     /** Parses the peer listen address. Port 0 is refused, as the other members must know it. */
     static Address peerListen(String text) throws InvalidSettingException {
         Address address = address(text);
-        if (address.port() == 0) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " has port 0, but the other members must know the port");
-        }
-        return address;
+        if (address.port() != 0) return address;
+        throw invalid(text, "has port 0, but the other members must know the port");
     }
 
-    /** An address to which others connect. */
+    /** Parses an address to which other nodes or clients connect. */
     static Address dialAddress(String text) throws InvalidSettingException {
         Address address = address(text);
-        if (address.port() == 0) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text) + " has port 0, which nobody can dial");
-        }
-        if (address.isWildcard()) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " stands for every interface, which nobody can dial");
-        }
+        if (address.port() == 0) throw invalid(text, "has port 0, which nobody can dial");
+        if (address.isWildcard())
+            throw invalid(text, "stands for every interface, which nobody can dial");
         return address;
     }
 
     static EngineKind engine(String text) throws InvalidSettingException {
         return EngineKind.named(text)
-                .orElseThrow(
-                        () ->
-                                new InvalidSettingException(
-                                        InvalidSettingException.quoted(text)
-                                                + " is not an engine; use raft or paxos"));
+                .orElseThrow(() -> invalid(text, "is not an engine; use raft or paxos"));
     }
 
     static LogLevel logLevel(String text) throws InvalidSettingException {
-        for (LogLevel level : LogLevel.values()) {
-            if (lowerCaseName(level).equals(text.toLowerCase(Locale.ROOT))) return level;
-        }
-        throw new InvalidSettingException(
-                InvalidSettingException.quoted(text)
-                        + " is not a level; the levels are "
-                        + Arrays.stream(LogLevel.values())
-                                .map(SettingParsers::lowerCaseName)
-                                .collect(Collectors.joining(", ")));
+        return oneOf(LogLevel.class, "is not a level; the levels are ").parse(text);
     }
 
     /** Parses the name of one of an enum's constants. */
     static <E extends Enum<E>> Parser<E> oneOf(Class<E> choices) {
+        return oneOf(choices, "is none of ");
+    }
+
+    private static <E extends Enum<E>> Parser<E> oneOf(Class<E> choices, String why) {
         return text -> {
-            List<E> all = List.of(choices.getEnumConstants());
-            for (E choice : all) {
+            var names = new StringJoiner(", ");
+            for (E choice : choices.getEnumConstants()) {
                 if (choice.name().equalsIgnoreCase(text)) return choice;
+                names.add(lowerCaseName(choice));
             }
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " is none of "
-                            + all.stream()
-                                    .map(SettingParsers::lowerCaseName)
-                                    .collect(Collectors.joining(", ")));
+            throw invalid(text, why + names);
         };
     }
 
@@ -334,48 +274,38 @@ final class SettingParsers {
     }
 
     static Path directory(String text) throws InvalidSettingException {
-        try {
-            Path path = Path.of(text);
-            if (Files.exists(path) && !Files.isDirectory(path)) {
-                throw new InvalidSettingException(
-                        InvalidSettingException.quoted(text) + " is not a directory");
-            }
-            return path;
-        } catch (InvalidPathException noPath) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text) + " is not a path");
-        }
+        Path path = file(text);
+        if (Files.exists(path) && !Files.isDirectory(path))
+            throw invalid(text, "is not a directory");
+        return path;
     }
 
     static Path file(String text) throws InvalidSettingException {
         try {
             return Path.of(text);
         } catch (InvalidPathException noPath) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text) + " is not a path");
+            throw invalid(text, "is not a path");
         }
     }
 
     static Duration heartbeat(String text) throws InvalidSettingException {
         Duration heartbeat = Quantities.duration(text);
-        if (heartbeat.compareTo(HEARTBEAT_MIN) < 0) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " is too short: "
-                            + Quantities.format(HEARTBEAT_MIN)
-                            + " is the least");
-        }
-        return heartbeat;
+        if (heartbeat.compareTo(HEARTBEAT_MIN) >= 0) return heartbeat;
+        throw invalid(text, "is too short: " + format(HEARTBEAT_MIN) + " is the least");
+    }
+
+    static Duration electionTimeout(String text) throws InvalidSettingException {
+        return atMost(text, ELECTION_TIMEOUT_MAX);
     }
 
     static Duration longWait(String text) throws InvalidSettingException {
-        Duration wait = Quantities.duration(text);
-        if (wait.compareTo(NEW_CLUSTER_WAIT_MAX) <= 0) return wait;
-        throw new InvalidSettingException(
-                InvalidSettingException.quoted(text)
-                        + " is too long: "
-                        + Quantities.format(NEW_CLUSTER_WAIT_MAX)
-                        + " is the most");
+        return atMost(text, NEW_CLUSTER_WAIT_MAX);
+    }
+
+    private static Duration atMost(String text, Duration max) throws InvalidSettingException {
+        Duration duration = Quantities.duration(text);
+        if (duration.compareTo(max) <= 0) return duration;
+        throw invalid(text, "is too long: " + format(max) + " is the most");
     }
 
     static Optional<Duration> rightsStaleMax(String text) throws InvalidSettingException {
@@ -390,24 +320,9 @@ final class SettingParsers {
                 Duration.ofNanos(StandbyConfig.TIMEOUT_PERIODS_MIN * StandbyConfig.PERIOD_NANOS);
         if (timeout.compareTo(least) >= 0 && timeout.compareTo(STANDBY_TIMEOUT_MAX) <= 0)
             return timeout;
-        throw new InvalidSettingException(
-                "%s is neither off, nor from %s to %s"
-                        .formatted(
-                                InvalidSettingException.quoted(text),
-                                Quantities.format(least),
-                                Quantities.format(STANDBY_TIMEOUT_MAX)));
-    }
-
-    static Duration electionTimeout(String text) throws InvalidSettingException {
-        Duration timeout = Quantities.duration(text);
-        if (timeout.compareTo(ELECTION_TIMEOUT_MAX) > 0) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " is too long: "
-                            + Quantities.format(ELECTION_TIMEOUT_MAX)
-                            + " is the most");
-        }
-        return timeout;
+        throw invalid(
+                text,
+                "is neither off, nor from " + format(least) + " to " + format(STANDBY_TIMEOUT_MAX));
     }
 
     static long segmentBytes(String text) throws InvalidSettingException {
@@ -433,33 +348,22 @@ final class SettingParsers {
             return new HistoryRetention.ByRevisions(Long.parseLong(text));
         Duration time = Quantities.duration(text);
         if (time.compareTo(HISTORY_KEEP_MIN) < 0 || time.compareTo(HISTORY_KEEP_MAX) > 0) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " is not from "
-                            + Quantities.format(HISTORY_KEEP_MIN)
-                            + " to "
-                            + Quantities.format(HISTORY_KEEP_MAX));
+            throw invalid(
+                    text,
+                    "is not from " + format(HISTORY_KEEP_MIN) + " to " + format(HISTORY_KEEP_MAX));
         }
         return new HistoryRetention.ByAge(time.toNanos());
     }
 
     private static long bytes(String text, long min, long max) throws InvalidSettingException {
         long bytes = Quantities.bytes(text);
-        if (bytes < min || bytes > max) {
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text)
-                            + " is not from "
-                            + Quantities.format(min)
-                            + " to "
-                            + Quantities.format(max));
-        }
-        return bytes;
+        if (bytes >= min && bytes <= max) return bytes;
+        throw invalid(text, "is not from " + format(min) + " to " + format(max));
     }
 
     /** Parses the reported etcd version. No suffix is allowed, because Patroni parses it. */
     static String version(String text) throws InvalidSettingException {
         if (text.matches("[0-9]{1,4}\\.[0-9]{1,4}\\.[0-9]{1,4}")) return text;
-        throw new InvalidSettingException(
-                InvalidSettingException.quoted(text) + " is no version such as 3.6.7");
+        throw invalid(text, "is no version such as 3.6.7");
     }
 }

@@ -1,10 +1,13 @@
 package io.quorate.boot.config;
 
+import static io.quorate.boot.config.InvalidSettingException.invalid;
+
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.adapter.tls.TlsSettings.CertNames;
 import io.quorate.adapter.tls.TlsSettings.ClientCerts;
 import io.quorate.auth.limit.UserLimits;
+import io.quorate.boot.config.SettingParsers.Parser;
 import io.quorate.core.NodeId;
 import io.quorate.wire.Address;
 
@@ -33,59 +36,35 @@ final class SettingsReader {
     private final Map<Setting, RawSetting> given;
     private final List<String> problems = new ArrayList<>();
 
-    private SettingsReader(Map<Setting, RawSetting> given) {
+    SettingsReader(Map<Setting, RawSetting> given) {
         this.given = given;
     }
 
-    /** The result of reading the settings. */
-    sealed interface Result {
-        /** The settings are valid. */
-        record Valid(KvdConfig config) implements Result {}
-
-        /** The settings have problems: at least one, one line each. */
-        record Invalid(List<String> problems) implements Result {}
+    /** What {@link #config} has found wrong, one line each. */
+    List<String> problems() {
+        return problems;
     }
 
-    /** Reads the given settings. Missing ones get their defaults. */
-    static Result read(Map<Setting, RawSetting> given) {
-        var reader = new SettingsReader(given);
-        return reader.config()
-                .<Result>map(Result.Valid::new)
-                .orElseGet(() -> new Result.Invalid(List.copyOf(reader.problems)));
-    }
-
-    private Optional<KvdConfig> config() {
-        var name = read(Setting.CLUSTER_NAME, SettingParsers::name);
-        var engine = read(Setting.ENGINE, SettingParsers::engine);
-        var segment = read(Setting.JOURNAL_SEGMENT_SIZE, SettingParsers::segmentBytes);
-        var tail = read(Setting.JOURNAL_TAIL, SettingParsers::tailBytes);
-        var rate = read(Setting.SNAPSHOT_RATE, SettingParsers::rate);
-        var scrub = read(Setting.SCRUB_RATE, SettingParsers::rate);
-        var keep = read(Setting.HISTORY_KEEP, SettingParsers::historyKeep);
-        var cache = read(Setting.STORE_CACHE_SIZE, SettingParsers::storeBytes);
-        var memtable = read(Setting.STORE_MEMTABLE_SIZE, SettingParsers::storeBytes);
-        var consoleWrites = read(Setting.CONSOLE_WRITES, SettingParsers::consoleWrites);
-        var level = read(Setting.LOG_LEVEL, SettingParsers::logLevel);
-        var etcdVersion = read(Setting.ETCD_VERSION, SettingParsers::version);
-        List<String> httpHosts =
-                read(Setting.HTTP_HOSTS, SettingParsers::hostNames).orElse(List.of());
+    /** Reads the settings, with defaults for the missing ones; empty if there are problems. */
+    Optional<KvdConfig> config() {
+        String name = value(Setting.CLUSTER_NAME, SettingParsers::name);
+        var engine = value(Setting.ENGINE, SettingParsers::engine);
+        var storage = readStorage();
+        var operation = readOperation();
         var dataDir = read(Setting.DATA_DIR, SettingParsers::directory);
-        var zone = read(Setting.ZONE, SettingParsers::name);
-        var site = read(Setting.SITE, SettingParsers::name);
+        String zone = read(Setting.ZONE, SettingParsers::name).orElse("");
+        String site = value(Setting.SITE, SettingParsers::name);
         var standbyTimeout = read(Setting.STANDBY_TIMEOUT, SettingParsers::standbyTimeout);
         var election = read(Setting.ELECTION_TIMEOUT, SettingParsers::electionTimeout);
-        var lease = read(Setting.LEADER_LEASE, SettingParsers::lease);
+        boolean hasLease = value(Setting.LEADER_LEASE, SettingParsers::isOn);
         var heartbeat = read(Setting.HEARTBEAT, SettingParsers::heartbeat);
-        var wait = read(Setting.NEW_CLUSTER_WAIT, SettingParsers::longWait);
+        Duration wait = value(Setting.NEW_CLUSTER_WAIT, SettingParsers::longWait);
         if (election.isPresent() && heartbeat.isPresent()) {
             checkTimes(election.get(), heartbeat.get());
         }
         var id = read(Setting.ID, SettingParsers::nodeId);
         var members = read(Setting.INITIAL_CLUSTER, SettingParsers::members);
-        if (id.isPresent() && members.isPresent()) {
-            checkMember(id.get(), members.get());
-            checkDialAddress(id.get(), members.get());
-        }
+        if (id.isPresent() && members.isPresent()) checkMember(id.get(), members.get());
         var join = read(Setting.JOIN, SettingParsers::addresses);
         if (join.isPresent()) {
             checkJoin();
@@ -99,63 +78,69 @@ final class SettingsReader {
         var tls = readTls();
         var users = readUsers();
         if (network.isEmpty() || !problems.isEmpty()) return Optional.empty();
+
         NodeId self = id.orElseThrow();
+        Path directory = dataDir.orElse(Path.of("quorate-data", self.name()));
+        var node = new KvdConfig.Node(self, directory, zone, site, standbyTimeout);
         var first = network.get().members();
-        long clusterId = join.isPresent() ? 0 : KvdConfig.clusterId(name.orElseThrow(), first);
+        long clusterId = join.isPresent() ? 0 : KvdConfig.clusterId(name, first);
+        var cluster =
+                new KvdConfig.Cluster(
+                        name, clusterId, first, join.orElse(List.of()), restoreFrom, wait);
+        var consensus = new KvdConfig.Consensus(engine, election.get(), hasLease, heartbeat.get());
+        var addresses = network.get().addresses();
         return Optional.of(
-                new KvdConfig(
-                        new KvdConfig.Node(
-                                self,
-                                dataDir.orElseGet(() -> Path.of("quorate-data", self.name())),
-                                zone.orElse(""),
-                                site.orElseThrow(),
-                                standbyTimeout),
-                        new KvdConfig.Cluster(
-                                name.orElseThrow(),
-                                clusterId,
-                                first,
-                                join.orElse(List.of()),
-                                restoreFrom,
-                                wait.orElseThrow()),
-                        network.get().addresses(),
-                        tls,
-                        users,
-                        new KvdConfig.Consensus(
-                                engine.orElseThrow(),
-                                election.orElseThrow(),
-                                lease.orElseThrow(),
-                                heartbeat.orElseThrow()),
-                        new KvdConfig.Storage(
-                                segment.orElseThrow(),
-                                tail.orElseThrow(),
-                                keep.orElseThrow(),
-                                rate.orElseThrow(),
-                                scrub.orElseThrow(),
-                                cache.orElseThrow(),
-                                memtable.orElseThrow()),
-                        new KvdConfig.Operation(
-                                consoleWrites.orElseThrow(),
-                                level.orElseThrow(),
-                                etcdVersion.orElseThrow(),
-                                httpHosts)));
+                new KvdConfig(node, cluster, addresses, tls, users, consensus, storage, operation));
+    }
+
+    private KvdConfig.Storage readStorage() {
+        return new KvdConfig.Storage(
+                value(Setting.JOURNAL_SEGMENT_SIZE, SettingParsers::segmentBytes),
+                value(Setting.JOURNAL_TAIL, SettingParsers::tailBytes),
+                value(Setting.SNAPSHOT_RATE, SettingParsers::rate),
+                value(Setting.SCRUB_RATE, SettingParsers::rate),
+                value(Setting.HISTORY_KEEP, SettingParsers::historyKeep),
+                value(Setting.STORE_CACHE_SIZE, SettingParsers::storeBytes),
+                value(Setting.STORE_MEMTABLE_SIZE, SettingParsers::storeBytes));
+    }
+
+    private KvdConfig.Operation readOperation() {
+        return new KvdConfig.Operation(
+                value(Setting.CONSOLE_WRITES, SettingParsers::isOn),
+                value(Setting.LOG_LEVEL, SettingParsers::logLevel),
+                value(Setting.ETCD_VERSION, SettingParsers::version),
+                read(Setting.HTTP_HOSTS, SettingParsers::hostNames).orElse(List.of()));
+    }
+
+    /**
+     * Parses a setting that has a default. An invalid one is added to the problems and replaced by
+     * the default, so that reading can go on and find all problems.
+     */
+    private <T> T value(Setting setting, Parser<T> parser) {
+        return read(setting, parser)
+                .or(() -> parse(setting, defaultOf(setting), parser))
+                .orElseThrow();
+    }
+
+    private static RawSetting defaultOf(Setting setting) {
+        return new RawSetting(setting.defaultValue().orElseThrow(), RawSetting.DEFAULT);
     }
 
     /**
      * Parses a setting; empty if it is unset or invalid. An invalid one is added to the problems.
      */
-    private <T> Optional<T> read(Setting setting, SettingParsers.Parser<T> parser) {
-        RawSetting text = given.get(setting);
-        if (text == null) {
-            if (setting.defaultValue().isEmpty()) return Optional.empty();
-            text = new RawSetting(setting.defaultValue().get(), RawSetting.DEFAULT);
-        }
+    private <T> Optional<T> read(Setting setting, Parser<T> parser) {
+        if (given.containsKey(setting)) return parse(setting, given.get(setting), parser);
+        return setting.defaultValue().flatMap(_ -> parse(setting, defaultOf(setting), parser));
+    }
+
+    private <T> Optional<T> parse(Setting setting, RawSetting text, Parser<T> parser) {
         try {
             if (text.text().isBlank()) {
                 throw new InvalidSettingException("is empty; it wants " + setting.placeholder());
             }
             if (text.text().chars().anyMatch(Character::isISOControl)) {
-                throw new InvalidSettingException(
-                        InvalidSettingException.quoted(text.text()) + " has a control character");
+                throw invalid(text.text(), "has a control character");
             }
             return Optional.of(parser.parse(text.text().strip()));
         } catch (InvalidSettingException bad) {
@@ -169,10 +154,9 @@ final class SettingsReader {
         problems.add((text == null ? setting.flag() : text.origin()) + ": " + what);
     }
 
-    /** Reads one section of the settings. The result is invalid if a problem was recorded. */
     private TlsSettings readTls() {
-        var certs = read(Setting.CLIENT_CERTS, SettingParsers.oneOf(ClientCerts.class));
-        var names = read(Setting.CERT_NAMES, SettingParsers.oneOf(CertNames.class));
+        var certs = value(Setting.CLIENT_CERTS, SettingParsers.oneOf(ClientCerts.class));
+        var names = value(Setting.CERT_NAMES, SettingParsers.oneOf(CertNames.class));
         var tls =
                 new TlsSettings(
                         read(Setting.TLS_DIR, SettingParsers::directory),
@@ -181,8 +165,8 @@ final class SettingsReader {
                         readTlsMode(Setting.CLIENT_TLS, Setting.TLS_DIR),
                         readTlsMode(Setting.PEER_TLS, Setting.TLS_DIR),
                         readTlsMode(Setting.HTTP_TLS, Setting.TLS_DIR, Setting.HTTP_TLS_DIR),
-                        certs.orElse(ClientCerts.ASK),
-                        names.orElse(CertNames.URI));
+                        certs,
+                        names);
         if (tls.clientCa().isPresent() && !given.containsKey(Setting.TLS_DIR)) {
             addProblem(Setting.CLIENT_CA, "needs --tls-dir");
         }
@@ -192,14 +176,12 @@ final class SettingsReader {
         return tls;
     }
 
-    /** Reads one section of the settings. The result is invalid if a problem was recorded. */
     private KvdConfig.Users readUsers() {
         return new KvdConfig.Users(
-                read(Setting.REQUIRE_USERS, SettingParsers::isOn).orElse(false),
-                read(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax)
-                        .flatMap(limit -> limit),
-                read(Setting.PASSWORD_ROUNDS, SettingParsers::passwordRounds).orElse(0),
-                read(Setting.METRICS_OPEN, SettingParsers::isOn).orElse(false),
+                value(Setting.REQUIRE_USERS, SettingParsers::isOn),
+                value(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax),
+                value(Setting.PASSWORD_ROUNDS, SettingParsers::passwordRounds),
+                value(Setting.METRICS_OPEN, SettingParsers::isOn),
                 read(Setting.AUDIT, SettingParsers::file),
                 read(Setting.RESET_ROOT, SettingParsers::file),
                 readUserLimits());
@@ -215,8 +197,8 @@ final class SettingsReader {
                 readLimit(Setting.USER_MEMORY_PERCENT, SettingParsers.upTo(100)));
     }
 
-    private long readLimit(Setting setting, SettingParsers.Parser<Long> limit) {
-        return read(setting, SettingParsers.orOff(limit)).orElse(0L);
+    private long readLimit(Setting setting, Parser<Long> limit) {
+        return value(setting, SettingParsers.orOff(limit));
     }
 
     private TlsMode readTlsMode(Setting setting, Setting... directories) {
@@ -249,14 +231,10 @@ final class SettingsReader {
             addProblem(
                     Setting.ID, "'" + id + "' is not in the initial cluster " + members.keySet());
         }
-    }
-
-    /** Checks the addresses of the other members, because this node connects to them. */
-    private void checkDialAddress(NodeId id, SortedMap<NodeId, Address> members) {
-        members.forEach(
-                (member, address) -> {
-                    if (!member.equals(id)) checkDialAddress(Setting.INITIAL_CLUSTER, address);
-                });
+        // This node connects to the other members, so their addresses must be valid.
+        for (NodeId member : members.keySet()) {
+            if (!member.equals(id)) checkDialAddress(Setting.INITIAL_CLUSTER, members.get(member));
+        }
     }
 
     private void checkDialAddress(Setting setting, Address address) {
@@ -294,8 +272,8 @@ final class SettingsReader {
             Optional<NodeId> id,
             Optional<SortedMap<NodeId, Address>> members,
             SortedMap<NodeId, Address> moved) {
-        var client = read(Setting.CLIENT_LISTEN, SettingParsers::address);
-        var http = read(Setting.HTTP_LISTEN, SettingParsers::address);
+        Address client = value(Setting.CLIENT_LISTEN, SettingParsers::address);
+        Address http = value(Setting.HTTP_LISTEN, SettingParsers::address);
         var peerGiven = read(Setting.PEER_LISTEN, SettingParsers::peerListen);
         var advertisePeer = read(Setting.ADVERTISE_PEER, SettingParsers::dialAddress);
         var advertiseClient = read(Setting.ADVERTISE_CLIENT, SettingParsers::dialAddress);
@@ -309,29 +287,24 @@ final class SettingsReader {
         }
         Setting source = moved.containsKey(self) ? Setting.MOVED_TO : Setting.INITIAL_CLUSTER;
         checkPeerAddress(self, peer, member, advertisePeer, source);
-        if (client.orElseThrow().port() == 0 && advertiseClient.isEmpty()) {
+        if (client.port() == 0 && advertiseClient.isEmpty()) {
             addProblem(
                     Setting.CLIENT_LISTEN,
                     "has port 0: add --advertise-client, or nobody can be told where clients go");
         }
-        checkListeners(client.orElseThrow(), peer, http.orElseThrow());
+        checkNoCollision(Setting.PEER_LISTEN, peer, Setting.CLIENT_LISTEN, client);
+        checkNoCollision(Setting.HTTP_LISTEN, http, Setting.CLIENT_LISTEN, client);
+        checkNoCollision(Setting.HTTP_LISTEN, http, Setting.PEER_LISTEN, peer);
         if (!problems.isEmpty()) return Optional.empty();
-        checkResolves(Setting.CLIENT_LISTEN, client.orElseThrow());
+        checkResolves(Setting.CLIENT_LISTEN, client);
         checkResolves(Setting.PEER_LISTEN, peer);
-        checkResolves(Setting.HTTP_LISTEN, http.orElseThrow());
+        checkResolves(Setting.HTTP_LISTEN, http);
+        Address reachable = client.isWildcard() ? client.withHost(member.host()) : client;
         var addresses =
                 new KvdConfig.Addresses(
-                        client.orElseThrow(),
-                        peer,
-                        http.orElseThrow(),
-                        advertiseClient.orElse(reachable(client.orElseThrow(), member)),
-                        moved);
+                        client, peer, http, advertiseClient.orElse(reachable), moved);
         var alone = new TreeMap<>(Map.of(self, moved.containsKey(self) ? PEER_LISTEN : member));
         return Optional.of(new Network(addresses, members.orElse(alone)));
-    }
-
-    private static Address reachable(Address listen, Address member) {
-        return listen.isWildcard() ? listen.withHost(member.host()) : listen;
     }
 
     /** Checks that the address that other members dial matches where this node listens. */
@@ -354,12 +327,6 @@ final class SettingsReader {
             String forwarded = "; if that port is forwarded here, add --advertise-peer " + member;
             addProblem(Setting.PEER_LISTEN, contradiction + forwarded + remedy);
         }
-    }
-
-    private void checkListeners(Address client, Address peer, Address http) {
-        checkNoCollision(Setting.PEER_LISTEN, peer, Setting.CLIENT_LISTEN, client);
-        checkNoCollision(Setting.HTTP_LISTEN, http, Setting.CLIENT_LISTEN, client);
-        checkNoCollision(Setting.HTTP_LISTEN, http, Setting.PEER_LISTEN, peer);
     }
 
     private void checkNoCollision(

@@ -57,7 +57,7 @@ public final class ClusterConsole implements Console {
         this.roundWord = config.consensus().engine().roundWord();
         this.client = client;
 
-        this.allowsWrites = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
+        this.allowsWrites = config.operation().allowsConsoleWrites();
 
         this.plainTextPorts = PlainTextPorts.exposed(config);
         this.metrics = metrics;

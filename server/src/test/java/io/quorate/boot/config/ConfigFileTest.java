@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 class ConfigFileTest {
 
@@ -86,9 +87,8 @@ class ConfigFileTest {
 
     @Test
     void anEmptyValueIsRefusedByItsSetting() {
-        var reading = SettingsReader.read(ConfigFile.parse("c", "id:\n").settings());
-        assertEquals(
-                new SettingsReader.Result.Invalid(List.of("c line 1: is empty; it wants NAME")),
-                reading);
+        var reader = new SettingsReader(ConfigFile.parse("c", "id:\n").settings());
+        assertEquals(Optional.empty(), reader.config());
+        assertEquals(List.of("c line 1: is empty; it wants NAME"), reader.problems());
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.boot.config.KvdConfig.LeaderLease;
 import io.quorate.boot.config.KvdConfig.LogLevel;
 import io.quorate.core.NodeId;
 import io.quorate.replica.history.HistoryRetention;
@@ -121,7 +120,7 @@ class KvdCommandLineTest {
                                 + " --log-level DEBUG --leader-lease on --history-keep 24h");
         assertEquals(
                 new HistoryRetention.ByAge(86_400_000_000_000L), config.storage().historyKeep());
-        assertEquals(LeaderLease.ON, config.consensus().leaderLease());
+        assertTrue(config.consensus().hasLeaderLease());
         assertEquals(new NodeId("n2"), config.id());
         assertEquals(Path.of("d"), config.node().dataDir());
         assertEquals("east", config.cluster().name());
