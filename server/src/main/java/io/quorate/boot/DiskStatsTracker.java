@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class DiskStatsTracker {
 
-    /** The average covers about this many syncs. */
+    /** The moving average of the fsync time covers about this many fsyncs. */
     private static final int AVERAGED_SYNCS = 16;
 
     private final Journal journal;
@@ -31,12 +31,12 @@ final class DiskStatsTracker {
         directory.locations().forEach(location -> changed(location.group()));
     }
 
-    /** A group's part of the journal has changed. Called on the journal's thread. */
+    /** Updates a group's first index in the journal. Called on the journal's thread. */
     void changed(GroupId group) {
         firstIndexes.put(group, journal.firstIndex(group));
     }
 
-    /** A batch became durable. Called on the journal's thread. */
+    /** Records the fsync time of a batch. Called on the journal's thread. */
     void synced(long nanos) {
         long before = journalSyncNanos;
         journalSyncNanos = before == 0 ? nanos : before + (nanos - before) / AVERAGED_SYNCS;
@@ -44,12 +44,11 @@ final class DiskStatsTracker {
         changed(GroupId.FIRST);
     }
 
-    /** A group has ended. */
     void remove(GroupId group) {
         firstIndexes.remove(group);
     }
 
-    /** The statistics as one group sees them. */
+    /** The journal's statistics together with the size of one group's store. */
     GroupStorageStats of(GroupId group, KeyValueMachine state) {
         return new GroupStorageStats() {
             @Override

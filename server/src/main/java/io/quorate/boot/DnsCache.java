@@ -5,12 +5,12 @@ import java.security.Security;
 /** Limits how long this process caches DNS lookups, both successful and failed ones. */
 final class DnsCache {
 
-    /** The JVM reads this as a security property, and gRPC as a system property. */
+    /** The DNS cache time. The JVM reads it as a security property, gRPC as a system property. */
     static final String TTL_PROPERTY = "networkaddress.cache.ttl";
 
     private static final String NEGATIVE_TTL_PROPERTY = "networkaddress.cache.negative.ttl";
 
-    /** The DNS cache time: far shorter than a member's restart, yet enough to limit lookups. */
+    /** One second is far shorter than the restart of a member, yet limits the lookups. */
     private static final String TTL_SECONDS = "1";
 
     private DnsCache() {}

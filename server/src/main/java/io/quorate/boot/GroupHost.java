@@ -49,15 +49,16 @@ final class GroupHost {
                     Thread.ofPlatform().name("hosting").factory(),
                     new ThreadPoolExecutor.DiscardPolicy());
 
-    /** The replicas that are unregistered, but not closed yet. */
+    /** The replicas that no longer serve, but whose stores are still open. */
     private final Queue<HostedReplica> closing = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
     /**
-     * The groups not opened at startup for lack of file descriptors. They stay closed until a
-     * restart: only startup reads the journal, and without it they would forget their votes.
+     * The groups that were not opened at startup for lack of file descriptors. They stay closed
+     * until a restart. The journal is read only at startup, so a group that opened later would
+     * forget its votes.
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
@@ -144,7 +145,8 @@ final class GroupHost {
     }
 
     private boolean closeUnregistered(Duration timeout, Flush flush) throws IOException {
-        while (!closing.isEmpty() && closing.element().close(timeout, flush)) closing.remove();
+        while (!closing.isEmpty() && closing.element().states.closeDirectories(timeout, flush))
+            closing.remove();
         return closing.isEmpty();
     }
 
@@ -186,7 +188,8 @@ final class GroupHost {
     }
 
     /**
-     * Reserves file descriptors for one more store, out of the clients' share. False if too few.
+     * Takes file descriptors for one more store from the share of client connections. Returns false
+     * if there are too few.
      */
     private boolean reserveDescriptors(KeyspaceLocation location) {
         FileDescriptorBudget descriptors = node.budgets().descriptors();
@@ -212,7 +215,7 @@ final class GroupHost {
         budgets.stores().limitOpenFiles(budgets.descriptors().storeFiles(stores));
     }
 
-    /** Releases the resources of ended groups, also of those that were never opened. */
+    /** Releases the resources of deleted groups, including groups that were never opened. */
     private void purgeEnded() {
         for (GroupId group : List.copyOf(unopened)) {
             if (!stored.directory().hasEnded(group)) continue;
@@ -267,9 +270,9 @@ final class GroupHost {
         if (!isInTime) LOG.warn("leadership transfer timed out");
     }
 
-    /** Begins no more work on the disk. */
+    /** Stops all replicas from starting new background tasks on the disk. */
     void stopWork() {
-        replicas.all().forEach(HostedReplica::stopWork);
+        replicas.all().forEach(replica -> replica.states.stop());
     }
 
     /**

@@ -18,17 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The liveness and readiness probes. Each posts a read to group 1. */
-final class HealthProbes {
-
-    private final ReplicaMailbox mailbox;
-    private final Executor loop;
-    private final NodeHealth health;
-
-    HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
-        this.mailbox = mailbox;
-        this.loop = loop;
-        this.health = health;
-    }
+record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
 
     /**
      * {@code /livez}. The process counts as alive if the loop responds to a read, with any result.

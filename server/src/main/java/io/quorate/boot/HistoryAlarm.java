@@ -6,8 +6,9 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 
 /**
- * Warns long before MVCC history fills the disk: once it is a quarter of its own size plus the free
- * space. One thread checks, and any thread may read the result.
+ * Warns long before old revisions (MVCC history) fill the disk. The alarm is raised when history
+ * takes a quarter of the space available to it, which is its own size plus the free space. One
+ * thread checks, and any thread may read the result.
  */
 final class HistoryAlarm {
 
@@ -25,8 +26,8 @@ final class HistoryAlarm {
     private long checksSinceWarning = CHECKS_A_WARNING;
 
     /**
-     * @param historyBytes of all groups
-     * @param freeBytes what the disk has left
+     * @param historyBytes the size of the history of all groups
+     * @param freeBytes the free space on the disk
      */
     void check(long historyBytes, long freeBytes) {
         isRaised =

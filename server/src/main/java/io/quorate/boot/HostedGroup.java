@@ -1,12 +1,9 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.file.StateThread;
-import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.loop.WatchReadPool;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.GroupSample;
-import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.api.grpc.ServedGroup;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.log.NodeEvents;
@@ -18,7 +15,6 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.store.StoreStats;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
 import io.quorate.replica.api.ChangeCallback;
@@ -32,30 +28,22 @@ import io.quorate.replica.node.GroupBudgets;
 import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.StartupGate.Progress;
 import io.quorate.replica.storage.StateWorker;
-import io.quorate.replica.txn.TxnStats;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Connects the replica of one consensus group to the node. */
-final class HostedGroup implements HostedReplica {
+final class HostedGroup extends HostedReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
-    private final NodeContext node;
-    private final GroupId id;
-
-    private final RocksStores stores;
     private final GroupBudgets shares;
     private final Engine engine;
-    private final StateThread states;
     private final Replica replica;
     private final LoopValue<ReplicaStatus> status;
     private final ServedGroup served;
@@ -64,23 +52,16 @@ final class HostedGroup implements HostedReplica {
 
     HostedGroup(
             NodeContext node, GroupId id, EngineKind kind, GroupStorage<KeyValueMachine> storage) {
-        this.node = node;
-        this.id = id;
-
-        this.stores = storage.stores();
+        super(node, id, storage);
         this.shares = node.budgets().shares().another();
         NodeId self = node.config().id();
         KvdConfig.Consensus consensus = node.config().consensus().forGroup(id);
         this.engine = Engines.create(kind, self, consensus, storage.recovered(), shares.log());
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
-        this.states = new StateThread(storage.directories(), mailbox::post, node.fatal());
-        var watches =
-                new WatchHub(
-                        state,
-                        new WatchReadPool(node.threads().pool(), mailbox, node.fatal()),
-                        WatchLimits.defaults(),
-                        shares.watches());
+
+        var watchReads = new WatchReadPool(node.threads().pool(), mailbox, node.fatal());
+        var watches = new WatchHub(state, watchReads, WatchLimits.defaults(), shares.watches());
         this.digests = new DigestMetrics(node.metrics());
         var events =
                 new NodeEvents(
@@ -106,16 +87,10 @@ final class HostedGroup implements HostedReplica {
                         self, id, engine, state, ports, node.budgets().limits(), shares.quotas());
         this.status = new LoopValue<>(node.threads().eventLoop(), replica::status);
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
+        var snapshots = new StateThreadSnapshots(states);
+        var disk = node.threads().diskStats().of(id, state);
         this.served =
-                new ServedGroup(
-                        id,
-                        kind,
-                        engine.view(),
-                        mailbox,
-                        state,
-                        watches,
-                        new StateThreadSnapshots(states),
-                        node.threads().diskStats().of(id, state));
+                new ServedGroup(id, kind, engine.view(), mailbox, state, watches, snapshots, disk);
     }
 
     /** The replica's status. Any thread may call this. */
@@ -129,28 +104,18 @@ final class HostedGroup implements HostedReplica {
                 id, keyspace, replica.status(), served.storage().storeBytes(), digests);
     }
 
-    /** The transaction statistics of all groups on this node. Call only on the event loop. */
-    TxnStats txnStats() {
-        return node.reconciler().txns().stats();
-    }
-
-    @Override
-    public Optional<StoreStats> storeStats() {
-        return stores.stats();
-    }
-
     /** Must be called on the event loop. */
     ReplicaHealth health() {
         return replica.health();
     }
 
     @Override
-    public Progress progress() {
+    Progress progress() {
         return catchUp.progress();
     }
 
     @Override
-    public boolean canServe() {
+    boolean canServe() {
         return engine.view().leader().isPresent() && health() != ReplicaHealth.CORRUPT;
     }
 
@@ -159,7 +124,7 @@ final class HostedGroup implements HostedReplica {
     }
 
     @Override
-    public void register() {
+    void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().register(id, engine, served.state());
         node.network().standby().driver().register(id, engine.view(), served.state(), replica);
@@ -168,7 +133,7 @@ final class HostedGroup implements HostedReplica {
     }
 
     @Override
-    public void unregister() {
+    void unregister() {
         node.servers().drop(id);
         node.network().gate().unregister(served.watches());
         node.reconciler().unregister(id);
@@ -180,7 +145,7 @@ final class HostedGroup implements HostedReplica {
     }
 
     @Override
-    public boolean hasSyncedMembers(Members cluster) {
+    boolean hasSyncedMembers(Members cluster) {
         return id.isFirst() || MembershipSync.isInSync(engine.status(), cluster);
     }
 
@@ -202,32 +167,13 @@ final class HostedGroup implements HostedReplica {
                         finished.complete(null);
                     }
                 };
-        node.loop()
-                .run(
-                        () -> {
-                            if (replica.leads())
-                                node.loop()
-                                        .post(
-                                                id,
-                                                new ReplicaInput.Transfer(
-                                                        Optional.empty(), callback));
-                            else finished.complete(null);
-                        });
+        var transfer = new ReplicaInput.Transfer(Optional.empty(), callback);
+        Runnable begin =
+                () -> {
+                    if (replica.leads()) node.loop().post(id, transfer);
+                    else finished.complete(null);
+                };
+        node.loop().run(begin);
         return finished;
-    }
-
-    @Override
-    public boolean isStoppedByQuota() {
-        return stores.isStoppedByQuota();
-    }
-
-    @Override
-    public void stopWork() {
-        states.stop();
-    }
-
-    @Override
-    public boolean close(Duration timeout, Flush flush) throws IOException {
-        return states.closeDirectories(timeout, flush);
     }
 }

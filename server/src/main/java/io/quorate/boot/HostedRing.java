@@ -1,18 +1,13 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.file.StateThread;
-import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.metrics.RingSample;
-import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.RingLimits;
-import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.store.Store;
-import io.quorate.core.store.StoreStats;
 import io.quorate.replica.dynamo.RingPorts;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.node.CatchUpCheck;
@@ -21,32 +16,19 @@ import io.quorate.replica.node.StartupGate.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.Optional;
 
-/** Connects the replica of one ring to the node. */
-final class HostedRing implements HostedReplica {
+/** Connects the replica of one ring (a quorum keyspace) to the node. */
+final class HostedRing extends HostedReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedRing.class);
 
-    private final NodeContext node;
-    private final GroupId id;
-    private final RocksStores stores;
-
-    private final StateThread states;
     private final RingReplica replica;
     private final ServedRing served;
 
     HostedRing(NodeContext node, KeyspaceLocation location, GroupStorage<Store> storage) {
-        this.node = node;
-        this.id = location.group();
-        this.stores = storage.stores();
+        super(node, location.group(), storage);
 
-        this.states =
-                new StateThread(
-                        storage.directories(), input -> node.loop().post(id, input), node.fatal());
         var ports =
                 new RingPorts(
                         node.threads().journalPort(),
@@ -97,12 +79,12 @@ final class HostedRing implements HostedReplica {
     }
 
     @Override
-    public Progress progress() {
+    Progress progress() {
         return CatchUpCheck.of(replica.status(), node.loop().scheduler().hasSpace());
     }
 
     @Override
-    public boolean canServe() {
+    boolean canServe() {
         if (node.peers().isRemoved()) return false;
         RingSettings settings = replica.ring().settings();
         long up = stats().replicasUp(node.loop().scheduler().dead());
@@ -110,19 +92,14 @@ final class HostedRing implements HostedReplica {
     }
 
     @Override
-    public Optional<StoreStats> storeStats() {
-        return stores.stats();
-    }
-
-    @Override
-    public void register() {
+    void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().rings().register(id, node.peers().of(id), replica::ring);
         node.servers().serve(served, new StateThreadSnapshots(states));
     }
 
     @Override
-    public void unregister() {
+    void unregister() {
         node.servers().drop(id);
         node.loop().scheduler().unregister(id);
         node.reconciler().rings().unregister(id);
@@ -131,22 +108,7 @@ final class HostedRing implements HostedReplica {
     }
 
     @Override
-    public boolean hasSyncedMembers(Members cluster) {
+    boolean hasSyncedMembers(Members cluster) {
         return replica.ring().hasFollowed(cluster.voters());
-    }
-
-    @Override
-    public boolean isStoppedByQuota() {
-        return stores.isStoppedByQuota();
-    }
-
-    @Override
-    public void stopWork() {
-        states.stop();
-    }
-
-    @Override
-    public boolean close(Duration timeout, Flush flush) throws IOException {
-        return states.closeDirectories(timeout, flush);
     }
 }

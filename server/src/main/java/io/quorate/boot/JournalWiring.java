@@ -26,7 +26,7 @@ final class JournalWiring implements JournalListener {
     private final NodeMetrics metrics;
     private final Consumer<Throwable> fatal;
 
-    /** The results of one fsync, collected so that the loop handles them all in one pass. */
+    /** The acknowledgements of one fsync, collected so that the event loop gets them together. */
     private SortedMap<GroupId, ReplicaInput> responses = new TreeMap<>();
 
     /**

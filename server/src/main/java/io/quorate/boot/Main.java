@@ -17,7 +17,7 @@ public final class Main {
 
     private Main() {}
 
-    /** Ends the process with an {@link ExitCode}. */
+    /** Runs {@code kvd}. The process ends with an {@link ExitCode}. */
     public static void main(String[] arguments) {
         DnsCache.shortenTtl();
         // Ignore SNI: a node does not need it, and the JDK rejects many names that clients send.
@@ -34,8 +34,7 @@ public final class Main {
                 System.err.print(refused.text());
                 System.exit(ExitCode.USAGE.code());
             }
-            case KvdCommandLine.Action.MakeSoleSurvivor makeSoleSurvivor ->
-                    makeSoleSurvivor(makeSoleSurvivor.config());
+            case KvdCommandLine.Action.MakeSoleSurvivor(var config) -> makeSoleSurvivor(config);
             case KvdCommandLine.Action.Run run -> run(run.config());
         }
     }
@@ -98,7 +97,7 @@ public final class Main {
         Runtime.getRuntime().halt(ExitCode.DONE.code());
     }
 
-    /** Ends the process at once. The memory can no longer be trusted, but the disk can. */
+    /** Ends the process without flushing the stores: after a fatal error, memory is not trusted. */
     private static void halt(Logger log, Throwable failure) {
         log.error("halted: {}", failure.getMessage(), failure);
         Logging.flush();

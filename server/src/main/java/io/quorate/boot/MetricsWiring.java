@@ -9,14 +9,12 @@ import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
-import io.quorate.core.store.StoreStats;
 import io.quorate.peer.PeerListener;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Passes statistics from other adapters to the metrics, as adapters do not know each other. */
 final class MetricsWiring {
@@ -24,17 +22,7 @@ final class MetricsWiring {
     private MetricsWiring() {}
 
     static StoreListener store(NodeMetrics metrics) {
-        return new StoreListener() {
-            @Override
-            public void wrote(long nanos) {
-                metrics.disk().committed(nanos);
-            }
-
-            @Override
-            public void flushed(long nanos) {
-                metrics.disk().flushed(nanos);
-            }
-        };
+        return new StoreListener(metrics.disk()::committed, metrics.disk()::flushed);
     }
 
     static PeerListener peers(NodeMetrics metrics) {
@@ -85,9 +73,5 @@ final class MetricsWiring {
             // Report 0 of 0 bytes if the file system's size is unknown.
         }
         return new DiskSample(stats.journalFirstIndex(), stats.journalBytes(), free, size);
-    }
-
-    static Optional<StoreStats> stores(Stream<HostedReplica> replicas) {
-        return replicas.flatMap(replica -> replica.storeStats().stream()).reduce(StoreStats::plus);
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.http.HealthProbe;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
+import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeSample;
 import io.quorate.adapter.tls.NodeTls;
@@ -23,10 +24,9 @@ import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.PromotionFile;
 import io.quorate.core.CloseGuard;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
-import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.wire.CertificateFileException;
 
@@ -45,9 +45,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A running node. It is built in stages, each from those before it: storage, threads, network,
- * groups, console. It starts the disk first, then the groups on its loop, then the servers, and
- * stops them in the reverse order.
+ * A running node. It is built in stages, and each stage uses the earlier ones: storage, threads,
+ * network, groups, console. A start runs the journal first, then the replicas, then the servers. A
+ * stop ends them in the reverse order.
  */
 public final class Node implements AutoCloseable {
 
@@ -56,20 +56,23 @@ public final class Node implements AutoCloseable {
     /** How long a stopping node waits for each of its parts. */
     private static final long STOP_SECONDS_MAX = 5;
 
-    /** How long clients of a stopping node may take to get their responses. */
+    /** How long a stopping node waits for the responses that its clients still expect. */
     private static final long DRAIN_MILLIS_MAX = 2_000;
 
-    /** How many election timeouts a stopping leader waits until another member leads. */
+    /** How long a stopping leader waits for its leadership transfer, in election timeouts. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 4;
 
+    private final KvdConfig config;
     private final HostProcess host;
     private final NodeStorage storage;
     private final NodeThreads threads;
     private final NodeNetwork network;
-    private final NodeGroups groups;
+    private final HostedGroup first;
+    private final GroupHost groups;
+    private final SwimWiring swim;
     private final NodeConsole console;
     private final NodeMetrics metrics;
-    private final Duration transferTimeout;
+
     private final Optional<AuditFile> audit;
     private Optional<RootPasswordReset> rootReset = Optional.empty();
     private Optional<HttpServer> http = Optional.empty();
@@ -114,15 +117,15 @@ public final class Node implements AutoCloseable {
             metrics.close();
             throw refused;
         }
-        Members members = node.status().engine().members();
+        Members members = node.first.status().engine().members();
         AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
-            node.openGroups(config);
-            requireClosedPeerPort(config, node.storage);
-            node.listen(config);
-        } catch (StartupException refused) {
+            node.openGroups();
+            node.requireClosedPeerPort();
+            node.listen();
+        } catch (IOException | JournalCorruptException | StartupException refused) {
             node.close();
-            throw refused;
+            throw new StartupException(refused.getMessage(), refused);
         } catch (RuntimeException | Error broken) {
             node.halt(Duration.ofSeconds(STOP_SECONDS_MAX));
             throw broken;
@@ -192,27 +195,33 @@ public final class Node implements AutoCloseable {
             NodeStorage storage,
             NodeMetrics metrics,
             HostProcess host) {
+        this.config = config;
         this.host = host;
         this.storage = storage;
         this.audit = audit;
         this.metrics = metrics;
-        this.transferTimeout =
-                config.consensus().electionTimeout().multipliedBy(TRANSFER_ELECTION_TIMEOUTS);
+
         var events = new RecentEvents();
         this.threads = NodeThreads.create(storage, metrics, host.threadPrefix(), this::fail);
         this.network = NodeNetwork.create(config, tls, audit, storage, threads, metrics, events);
         var context =
                 new NodeContext(
                         config, storage.budgets(), threads, network, metrics, events, this::fail);
-        this.groups = NodeGroups.create(context, storage);
-        this.console = NodeConsole.create(context, groups);
+        this.first =
+                new HostedGroup(
+                        context, GroupId.FIRST, config.consensus().engine(), storage.first());
+        threads.replicas().add(GroupId.FIRST, first);
+        this.groups = new GroupHost(context, storage.roster());
+        this.swim = new SwimWiring(context);
+        this.console = NodeConsole.create(context, swim);
         metrics.watchFaults(network.health()::isDiskStalled, network.gate()::isRefused);
-        metrics.watch(status().engine().members().ids(), this::status, this::metricsSnapshot);
+        metrics.watch(
+                first.status().engine().members().ids(), first::status, this::metricsSnapshot);
     }
 
     /**
-     * Handles a fatal error: the node acknowledges nothing more, even if its process lives on. Any
-     * thread may call this.
+     * Handles a fatal error: the node acknowledges nothing more, even if its process lives on.
+     * Thread-safe.
      */
     private void fail(Throwable failure) {
         stopTurns();
@@ -226,17 +235,11 @@ public final class Node implements AutoCloseable {
         threads.journal().halt();
     }
 
-    /** The status of group 1. */
-    private ReplicaStatus status() {
-        return groups.first().status();
-    }
-
     /**
      * Refuses to start with authentication on and a plain-text peer port beyond loopback: anyone
      * who reaches that port could pose as a member, and so as any user.
      */
-    private static void requireClosedPeerPort(KvdConfig config, NodeStorage storage)
-            throws StartupException {
+    private void requireClosedPeerPort() throws StartupException {
         boolean areUsersOn = storage.first().state().accounts().isEnabled();
         if ((areUsersOn || config.users().areRequired())
                 && PlainTextPorts.exposed(config).contains(Port.PEER)) {
@@ -261,55 +264,33 @@ public final class Node implements AutoCloseable {
                 config.addresses().httpListen());
     }
 
-    private void openGroups(KvdConfig config) throws StartupException {
+    private void openGroups() throws IOException, JournalCorruptException {
         try {
-            groups.host().start(storage.log());
+            groups.start(storage.log());
             if (storage.promotion().pending(config.id()).isPresent())
                 PromotionFile.write(storage.directory().path(), storage.promotion().cut());
-        } catch (IOException | JournalCorruptException refused) {
-            throw new StartupException(refused.getMessage(), refused);
         } finally {
             threads.journal().start();
         }
     }
 
-    private void listen(KvdConfig config) throws StartupException {
+    private void listen() throws IOException {
         // Wait until group 1 is registered, or the HTTP port would treat authentication as off.
         threads.awaitLoop();
-        try {
-            network.servers().start();
-            http =
-                    Optional.of(
-                            HttpServer.open(
-                                    config.addresses().httpListen().toSocketAddress(),
-                                    network.tls().port(Port.HTTP),
-                                    pages(config),
-                                    HttpLimits.of(
-                                            storage.budgets().descriptors().httpConnections())));
-        } catch (IOException refused) {
-            throw new StartupException(refused.getMessage(), refused);
-        }
-        groups.swim().listen();
+        network.servers().start();
+        var address = config.addresses().httpListen().toSocketAddress();
+        var limits = HttpLimits.of(storage.budgets().descriptors().httpConnections());
+        http =
+                Optional.of(
+                        HttpServer.open(address, network.tls().port(Port.HTTP), pages(), limits));
+        swim.listen();
         isListening = true;
-        threads.loop()
-                .start(
-                        now -> {
-                            threads.journalBatcher().flush();
-                            network.reconciler().reconcile(now);
-                            network.standby().run(now, network.servers());
-                            network.health().check(now);
-                            storage.directory()
-                                    .format()
-                                    .follow(now, storage.first().state().clusterVersion());
-                            network.peers().flush();
-                        });
-        threads.loop()
-                .postAll(
-                        new ReplicaInput.PeerConnected(
-                                config.id(),
-                                storage.directory().incarnation(),
-                                ClusterVersion.NEWEST));
-        threads.loop().run(network.gate()::announceAcceptance);
+        NodeLoop loop = threads.loop();
+        loop.start(this::afterPass);
+        long incarnation = storage.directory().incarnation();
+        loop.postAll(
+                new ReplicaInput.PeerConnected(config.id(), incarnation, ClusterVersion.NEWEST));
+        loop.run(network.gate()::announceAcceptance);
         threads.eventLoop().execute(network.peers()::open);
         LOG.info(
                 "node={} cluster={} version={} clients={} peers={} http={} data={}",
@@ -322,11 +303,20 @@ public final class Node implements AutoCloseable {
                 config.node().dataDir());
     }
 
-    private HttpServer.Pages pages(KvdConfig config) {
-        ReplicaMailbox mailbox = groups.first().served().mailbox();
+    /** The work that follows each pass of the event loop over the replicas. */
+    private void afterPass(long now) {
+        threads.journalBatcher().flush();
+        network.reconciler().reconcile(now);
+        network.standby().run(now, network.servers());
+        network.health().check(now);
+        storage.directory().format().follow(now, storage.first().state().clusterVersion());
+        network.peers().flush();
+    }
+
+    private HttpServer.Pages pages() {
         HealthProbes probes = probes();
         return new HttpServer.Pages(
-                () -> HealthProbes.liveness(mailbox),
+                () -> HealthProbes.liveness(probes.mailbox()),
                 probes::readiness,
                 probes::readinessForAnyKeyspace,
                 metrics::scrape,
@@ -337,16 +327,15 @@ public final class Node implements AutoCloseable {
     }
 
     private HealthProbes probes() {
-        ReplicaMailbox mailbox = groups.first().served().mailbox();
-        return new HealthProbes(mailbox, threads.loop()::run, network.health());
+        return new HealthProbes(first.served().mailbox(), threads.loop()::run, network.health());
     }
 
-    /** The thread that serves all groups and sockets. */
+    /** The event loop, which runs all replicas and serves the client and peer ports. */
     EventLoop eventLoop() {
         return threads.eventLoop();
     }
 
-    /** What {@code /readyz} says. It never completes if the node halts first. */
+    /** Runs the readiness probe {@code /readyz}. No result comes if the node halts first. */
     CompletionStage<Boolean> isReady() {
         return probes().readiness().thenApply(HealthProbe.Result.Yes.class::isInstance);
     }
@@ -387,15 +376,15 @@ public final class Node implements AutoCloseable {
 
     private NodeSample metricsSnapshot() {
         return new NodeSample(
-                status(),
+                first.status(),
                 console.stats().get(),
                 threads.loop().mailboxDepth(),
                 threads.loop().refused() + network.servers().requestsRefused(),
                 network.servers().connections(),
                 network.servers().connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
                 MetricsWiring.calls(network.servers().calls()),
-                MetricsWiring.disk(groups.first().served().storage(), storage.directory().path()),
-                MetricsWiring.stores(threads.replicas().ofKind(HostedReplica.class)));
+                MetricsWiring.disk(first.served().storage(), storage.directory().path()),
+                threads.replicas().storeStats());
     }
 
     /**
@@ -421,7 +410,9 @@ public final class Node implements AutoCloseable {
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
         stopBackgroundWork();
-        if (isListening) groups.host().transferLeaderships(transferTimeout);
+        Duration election = config.consensus().electionTimeout();
+        if (isListening)
+            groups.transferLeaderships(election.multipliedBy(TRANSFER_ELECTION_TIMEOUTS));
         network.servers().stop();
         threads.loop().stop(isListening ? drainTimeout : Duration.ZERO);
         network.servers().stopNow(drainTimeout.toMillis());
@@ -444,7 +435,7 @@ public final class Node implements AutoCloseable {
     private void stopBackgroundWork() {
         rootReset.ifPresent(RootPasswordReset::close);
         network.standby().close();
-        groups.host().stopFollowing();
+        groups.stopFollowing();
     }
 
     /** Ends the threads and closes the files, after the gRPC servers have ended. */
@@ -455,7 +446,7 @@ public final class Node implements AutoCloseable {
         console.client().close();
         network.tls().close();
         end(console.loops());
-        groups.host().stopWork();
+        groups.stopWork();
         try {
             threads.journal().close();
         } catch (IOException e) {
@@ -467,7 +458,7 @@ public final class Node implements AutoCloseable {
         audit.ifPresent(AuditFile::close);
         metrics.close();
         try (Closeable _ = this::unlockDirectory) {
-            if (groups.host().close(timeout, isHalted ? Flush.NEVER : Flush.FIRST)) {
+            if (groups.close(timeout, isHalted ? Flush.NEVER : Flush.FIRST)) {
                 LOG.info("stopped");
             } else {
                 LOG.info(
@@ -482,7 +473,7 @@ public final class Node implements AutoCloseable {
     /** Unlocks the data directory, unless a store is still open for snapshot work. */
     private void unlockDirectory() throws IOException {
         storage.budgets().stores().stopThreads();
-        if (!groups.host().hasOpenStores()) storage.directory().close();
+        if (!groups.hasOpenStores()) storage.directory().close();
     }
 
     private static void end(EventLoopGroup loops) {

@@ -8,6 +8,9 @@ import io.quorate.auth.AccessControl;
 import io.quorate.auth.PageAuthorizer;
 import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.ConsoleAuthority;
+import io.quorate.replica.standby.StandbyDriver;
+
+import java.util.function.Supplier;
 
 /** The last stage of building a node: the web console, with its internal client and statistics. */
 record NodeConsole(
@@ -17,16 +20,15 @@ record NodeConsole(
         ClusterConsole pages,
         ConsoleAuthority authority) {
 
-    static NodeConsole create(NodeContext node, NodeGroups groups) {
+    static NodeConsole create(NodeContext node, SwimWiring swim) {
         ReplicaRegistry replicas = node.threads().replicas();
         EventLoopGroup loops = EventLoops.one("console");
-        var stats =
-                new LoopValue<>(
-                        node.threads().eventLoop(),
-                        () ->
-                                replicas.nodeStats(
-                                        groups.swim().status(),
-                                        node.network().standby().driver().status()));
+        StandbyDriver standby = node.network().standby().driver();
+        Supplier<NodeStats> read =
+                () ->
+                        replicas.nodeStats(
+                                swim.status(), node.reconciler().txns().stats(), standby.status());
+        var stats = new LoopValue<>(node.threads().eventLoop(), read);
         AccessControl access = node.network().access();
         var client =
                 new InternalClient(
@@ -37,11 +39,7 @@ record NodeConsole(
                         keyspace -> replicas.roster().directory().named(keyspace));
         var pages = new ClusterConsole(node.config(), client, node.metrics(), stats, node.events());
         var authorizer = new PageAuthorizer(access, node.threads().eventLoop());
-        return new NodeConsole(
-                loops,
-                client,
-                stats,
-                pages,
-                new ConsoleAuthority(access::areUsersOn, authorizer, client));
+        var authority = new ConsoleAuthority(access::areUsersOn, authorizer, client);
+        return new NodeConsole(loops, client, stats, pages, authority);
     }
 }

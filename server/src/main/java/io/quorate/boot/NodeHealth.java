@@ -22,7 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is wrong with this node in any group or ring, for probes, status and the log. On the loop.
+ * Tracks this node's problems in all groups and rings, for the probes, the status and the log. Runs
+ * on the event loop.
  */
 final class NodeHealth {
 
@@ -101,7 +102,9 @@ final class NodeHealth {
         return replicas.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
     }
 
-    /** Why this node is not ready, apart from the read check in group 1; empty if no reason. */
+    /**
+     * Why this node is not ready; empty if it is. The probe's read in group 1 is checked elsewhere.
+     */
     Optional<String> whyNotReady() {
         if (scheduler.isDiskStalled()) return Optional.of(DISK_HANGS);
         Optional<Failure.Fenced> fence = scheduler.fence();

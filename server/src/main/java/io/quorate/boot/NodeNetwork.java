@@ -95,17 +95,14 @@ record NodeNetwork(
                         calls);
         if (config.users().areRequired()) access.requireUsers();
         boolean takesPlainPeers = PlainTextPorts.exposed(config).contains(Port.PEER);
+        var groups =
+                new LocalGroupsView(
+                        replicas, reconciler, scheduler, health, standby.driver(), takesPlainPeers);
         var services =
                 new ServiceContext(
                         threads.eventLoop(),
                         peers,
-                        new LocalGroupsView(
-                                replicas,
-                                reconciler,
-                                scheduler,
-                                health,
-                                standby.driver(),
-                                takesPlainPeers),
+                        groups,
                         storage.budgets().memory().newCallMemory(),
                         threads.pool(),
                         storage.budgets().backups(),
@@ -146,9 +143,7 @@ record NodeNetwork(
 
     private static SortedMap<NodeId, String> movedTo(KvdConfig config) {
         var addresses = new TreeMap<NodeId, String>();
-        config.addresses()
-                .movedTo()
-                .forEach((member, address) -> addresses.put(member, address.toString()));
+        config.addresses().movedTo().forEach((id, to) -> addresses.put(id, to.toString()));
         return addresses;
     }
 

@@ -26,7 +26,7 @@ public final class NodeSupervisor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
 
-    /** The time between two checks of the store. */
+    /** The time between two checks of whether a disk quota has stopped a store. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     /**
@@ -39,8 +39,8 @@ public final class NodeSupervisor implements AutoCloseable {
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
     /**
-     * How long clients may take to get their responses before the restart for a promotion. It is
-     * short, as the node is already frozen for the promotion.
+     * How long a node waits for open requests before it restarts to promote its standby site. The
+     * wait is short, because the node has already stopped taking writes.
      */
     private static final Duration FROZEN_DRAIN_MAX = Duration.ofMillis(200);
 
@@ -62,12 +62,8 @@ public final class NodeSupervisor implements AutoCloseable {
 
     private synchronized void supervise(Node started) {
         node = Optional.of(started);
-        var _ =
-                started.restartRequest()
-                        .thenRun(
-                                () ->
-                                        inBackground(
-                                                "promoting", () -> restartForPromotion(started)));
+        Runnable restart = () -> restartForPromotion(started);
+        var _ = started.restartRequest().thenRun(() -> inBackground("promoting", restart));
     }
 
     private void inBackground(String name, Runnable work) {
@@ -94,8 +90,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Starts a node. It first restores a backup or asks for the cluster to join, if the settings
-     * say so.
+     * Starts a node. With {@code --restore-from} it first restores the backup, and with {@code
+     * --join} it first asks the members for the cluster id.
      *
      * @throws StartupException if it cannot start; nothing is then open
      */
@@ -135,7 +131,7 @@ public final class NodeSupervisor implements AutoCloseable {
         startNext();
     }
 
-    /** What {@code /readyz} says. It never completes if the node halts first. */
+    /** Runs the readiness probe {@code /readyz}. No result comes if the node halts first. */
     public CompletionStage<Boolean> isReady() {
         return node.map(Node::isReady).orElseGet(() -> CompletableFuture.completedStage(false));
     }

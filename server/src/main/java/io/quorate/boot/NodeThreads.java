@@ -56,7 +56,7 @@ record NodeThreads(
                 loops, eventLoop, loop, pool, journal, batcher, port, diskStats, replicas);
     }
 
-    /** Waits until the loop has run all tasks that it has now. Not on the loop. */
+    /** Waits until the event loop has run all queued tasks. Do not call it on the loop. */
     void awaitLoop() {
         eventLoop.submit(() -> {}).syncUninterruptibly();
     }

@@ -7,8 +7,10 @@ import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.standby.StandbyStatus;
+import io.quorate.replica.txn.TxnStats;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,12 +68,10 @@ final class ReplicaRegistry {
         withoutDescriptors.remove(group);
     }
 
-    /** Removes a replica that this node holds, and returns it. */
     HostedReplica remove(GroupId group) {
         return replicas.remove(group);
     }
 
-    /** The replica of a group or ring, if this node holds it. */
     Optional<HostedReplica> find(GroupId group) {
         return Optional.ofNullable(replicas.get(group));
     }
@@ -117,8 +117,15 @@ final class ReplicaRegistry {
         return replicas.values().stream().anyMatch(HostedReplica::isStoppedByQuota);
     }
 
+    /** The statistics of all open stores together; empty if none is open. */
+    Optional<StoreStats> storeStats() {
+        return all().stream()
+                .flatMap(replica -> replica.storeStats().stream())
+                .reduce(StoreStats::plus);
+    }
+
     /** Reads the statistics of all replicas whose keyspaces exist. On the loop. */
-    NodeStats nodeStats(SwimStatus liveness, StandbyStatus standby) {
+    NodeStats nodeStats(SwimStatus liveness, TxnStats txns, StandbyStatus standby) {
         var groups = new ArrayList<GroupSample>();
         var rings = new ArrayList<RingSample>();
         groups.add(first().stats(""));
@@ -128,6 +135,6 @@ final class ReplicaRegistry {
             if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
             if (replica instanceof HostedRing ring) rings.add(ring.stats());
         }
-        return new NodeStats(groups, rings, liveness, first().txnStats(), standby);
+        return new NodeStats(groups, rings, liveness, txns, standby);
     }
 }

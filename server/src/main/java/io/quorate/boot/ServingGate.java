@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Refuses clients while the cluster rejects this node because it has lost its disk. It also stores
- * and logs the status of the data directory. Runs on the loop.
+ * Refuses clients while the other members reject this node because it has lost its disk. It also
+ * stores and logs whether they have accepted its data directory. Runs on the event loop.
  */
 final class ServingGate implements LostDiskGuard.Owner {
 
@@ -63,7 +63,7 @@ final class ServingGate implements LostDiskGuard.Owner {
         var lostDiskGuard =
                 new LostDiskGuard(
                         config.id(),
-                        storage.binding().status(),
+                        current,
                         storage.first().recovered().members(),
                         config.cluster().newClusterWait().toNanos(),
                         this);
@@ -91,7 +91,6 @@ final class ServingGate implements LostDiskGuard.Owner {
             scheduler.post(GroupId.FIRST, new ReplicaInput.Accepted());
     }
 
-    /** Unregisters the watches of a group that has been removed. */
     void unregister(WatchHub hub) {
         watches.remove(hub);
     }

@@ -84,7 +84,7 @@ final class StandbyWiring implements StandbyHost {
         return driver;
     }
 
-    /** Completes, on the loop, when the node has to restart. */
+    /** Completes on the event loop when a site promotion requires this node to restart. */
     CompletableFuture<Void> restartRequest() {
         return restart;
     }
@@ -200,7 +200,10 @@ final class StandbyWiring implements StandbyHost {
         restart.complete(null);
     }
 
-    /** Ends a promotion that this node leads, and writes no more. Not on the loop. */
+    /**
+     * Aborts a site promotion that this node leads, and stops writing the promotion file. Do not
+     * call it on the event loop.
+     */
     synchronized void close() {
         isClosed = true;
         threads.loop().run(driver::stop);

@@ -8,13 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Takes and reads snapshots for clients, on the group's background state thread. */
-final class StateThreadSnapshots implements SnapshotSource {
-
-    private final StateThread states;
-
-    StateThreadSnapshots(StateThread states) {
-        this.states = states;
-    }
+record StateThreadSnapshots(StateThread states) implements SnapshotSource {
 
     @Override
     public void take(Consumer<Result> callback) {

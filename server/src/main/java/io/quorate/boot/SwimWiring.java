@@ -36,7 +36,7 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
     /** The shortest probe period. Faster probes would cost an idle node too much. */
     private static final long PERIOD_NANOS_MIN = 200_000_000;
 
-    /** The probe period in heartbeats, which operators already tune to their round-trip time. */
+    /** The probe period is a multiple of the heartbeat, which operators tune to their network. */
     private static final int HEARTBEATS_PER_PERIOD = 4;
 
     private final NodeContext node;
@@ -128,10 +128,8 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
     @Override
     public void livenessChanged(SwimEffect.LivenessChanged change) {
         SwimStatus now = status();
-        node.loop()
-                .postAll(
-                        new ReplicaInput.Liveness(
-                                now.all(MemberLiveness.SUSPECT), now.all(MemberLiveness.DEAD)));
+        var suspects = now.all(MemberLiveness.SUSPECT);
+        node.loop().postAll(new ReplicaInput.Liveness(suspects, now.all(MemberLiveness.DEAD)));
         if (change.now() == MemberLiveness.SUSPECT) {
             node.metrics().count(CountedEvent.PEER_SUSPECTED);
         } else if (change.now() == MemberLiveness.DEAD) {

@@ -124,7 +124,7 @@ public final class RocksStore implements Store {
         try (WriteBatch rows = new WriteBatch(serialized)) {
             long begun = System.nanoTime();
             db.write(writeOptions, rows);
-            listener.wrote(System.nanoTime() - begun);
+            listener.wrote().accept(System.nanoTime() - begun);
             throttle.written(serialized.length);
             if (compactor.isDueAfter((RocksBatch) batch)) tuning.budget().scheduleCompaction(this);
             tuning.budget().wrote(serialized.length);
@@ -189,7 +189,7 @@ public final class RocksStore implements Store {
         try {
             long begun = System.nanoTime();
             db.flush(flushOptions, List.of(handles));
-            listener.flushed(System.nanoTime() - begun);
+            listener.flushed().accept(System.nanoTime() - begun);
             tuning.budget().flushed(this);
             return true;
         } catch (RocksDBException failure) {

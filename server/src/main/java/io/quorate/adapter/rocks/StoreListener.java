@@ -1,21 +1,14 @@
 package io.quorate.adapter.rocks;
 
-/** Receives a store's write and flush latencies. Called on the thread that did the work. */
-public interface StoreListener {
+import java.util.function.LongConsumer;
 
-    /** A listener that ignores everything. */
-    StoreListener NONE =
-            new StoreListener() {
-                @Override
-                public void wrote(long nanos) {}
+/**
+ * Receives a store's latencies, in nanoseconds, on the thread that did the work.
+ *
+ * @param wrote gets the time to write a batch to the memtables
+ * @param flushed gets the time to flush the memtables to the disk
+ */
+public record StoreListener(LongConsumer wrote, LongConsumer flushed) {
 
-                @Override
-                public void flushed(long nanos) {}
-            };
-
-    /** Reports how long a batch took to write to the memtables. */
-    void wrote(long nanos);
-
-    /** The store has written its memory to the disk. */
-    void flushed(long nanos);
+    public static final StoreListener NONE = new StoreListener(_ -> {}, _ -> {});
 }

@@ -2,13 +2,9 @@ package io.quorate.boot.exit;
 
 /** The exit codes of {@code kvd}. */
 public enum ExitCode {
-    /** Stopped on request, or only printed something. */
     DONE(0, "stopped on request, or only printed something"),
-    /** The data directory or an address is not available. */
     CANNOT_START(1, "cannot start: the data directory or an address is not available"),
-    /** The settings are wrong; {@code kvd} changed nothing. */
     USAGE(2, "the settings are wrong; kvd changed nothing"),
-    /** A broken invariant or a disk that failed: the process stopped to protect its data. */
     HALTED(3, "stopped on a broken invariant or a failed disk; the log says which"),
     /**
      * Memory outside the heap ran out. (If the heap is full, the JVM exits by itself, with 1.) The
@@ -33,12 +29,10 @@ public enum ExitCode {
         this.meaning = meaning;
     }
 
-    /** The number that the process exits with. */
     public int code() {
         return code;
     }
 
-    /** One line for the help. */
     public String meaning() {
         return meaning;
     }

@@ -5,8 +5,8 @@ import io.quorate.core.engine.GroupId;
 import org.slf4j.Logger;
 
 /**
- * Logs lines that begin with the number of their group, unless that is 1. A group has no logger of
- * its own, because the logging library would keep it after the group has ended.
+ * Prefixes log lines with their group, except for group 1. A group has no logger of its own,
+ * because the logging library would keep that logger after the group is deleted.
  */
 record GroupLogger(Logger log, String prefix) {
 

@@ -23,7 +23,10 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
                     .map(name -> Logging.PROJECT_PACKAGE + "." + name + ".")
                     .toList();
 
-    /** The log queue's size: a few thousand lines, more than a full node logs at startup. */
+    /**
+     * The log queue's size: a few thousand lines, more than a node with many groups logs at
+     * startup.
+     */
     static final int QUEUE_BYTES_MAX = 512 << 10;
 
     private final LogLayout layout = new LogLayout();
@@ -57,9 +60,9 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /**
-     * The rate limit key of an event; empty if it is not limited. Lines of libraries and warnings
-     * of exposed packages are limited, because any caller can trigger them. Library messages vary
-     * freely, so their key is just the logger.
+     * The key under which an event is rate limited; empty if it has no limit. Limits apply to the
+     * lines of libraries and to warnings of packages that handle outside input, because any caller
+     * can trigger those. A library's messages vary freely, so their key is only the logger's name.
      */
     private static Optional<String> limitedKind(ILoggingEvent event) {
         String logger = event.getLoggerName();

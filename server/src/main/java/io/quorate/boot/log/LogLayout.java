@@ -16,13 +16,13 @@ import java.util.Locale;
  */
 public final class LogLayout extends LayoutBase<ILoggingEvent> {
 
-    /** The most frames of one stack trace. The top ones are the useful ones. */
+    /** How many frames of a stack trace are logged, from the top. */
     private static final int FRAMES_MAX = 32;
 
     /** The longest logged message, since it may quote an unauthenticated caller's input. */
     private static final int MESSAGE_CHARS_MAX = 8 << 10;
 
-    /** The most nested causes. */
+    /** How many exceptions of a chain of causes are logged. */
     private static final int CAUSES_MAX = 8;
 
     private static final DateTimeFormatter TIME =

@@ -53,7 +53,6 @@ final class LogQueue {
         notifyAll();
     }
 
-    /** The number of lines that were dropped. */
     synchronized long dropped() {
         return dropped;
     }

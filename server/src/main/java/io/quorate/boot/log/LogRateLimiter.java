@@ -13,7 +13,7 @@ final class LogRateLimiter {
 
     static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The most kinds tracked, more than the code has. Beyond it, the least recently used goes. */
+    /** How many kinds of lines are tracked. Beyond that, the least recently used is forgotten. */
     private static final int KINDS_MAX = 256;
 
     private static final class Period {
@@ -49,7 +49,6 @@ final class LogRateLimiter {
         return OptionalLong.of(before);
     }
 
-    /** The number of lines that were left out. */
     synchronized long suppressed() {
         return suppressed;
     }

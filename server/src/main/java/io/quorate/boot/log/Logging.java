@@ -54,7 +54,7 @@ public final class Logging {
         configure(context, level);
     }
 
-    /** Sets up a context that has no configuration yet. */
+    /** Configures a Logback context that has no configuration yet. */
     public static void configure(LoggerContext context, KvdConfig.LogLevel level) {
         NOISY_GRPC_LOGGERS.forEach(logger -> logger.setLevel(java.util.logging.Level.SEVERE));
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);

@@ -24,10 +24,12 @@ class RocksStatsTest {
     @TempDir Path directory;
 
     private final List<String> told = new ArrayList<>();
+    private final StoreListener listener =
+            new StoreListener(_ -> told.add("wrote"), _ -> told.add("flushed"));
 
     @Test
     void theOpenDatabaseIsMeasuredAndAClosedOneIsNot() throws IOException {
-        var stores = new RocksStores(directory, new RocksBudget(RocksLimits.DEFAULT), new Told());
+        var stores = new RocksStores(directory, new RocksBudget(RocksLimits.DEFAULT), listener);
         assertEquals(Optional.empty(), stores.stats());
         Store store = stores.open("one");
         StoreBatch batch = store.batch();
@@ -52,7 +54,7 @@ class RocksStatsTest {
     /** A snapshot is opened to check it, and is not always installed. */
     @Test
     void aStateThatIsOpenedBesideTheLiveOneDoesNotHideIt() throws IOException {
-        var stores = new RocksStores(directory, new RocksBudget(RocksLimits.DEFAULT), new Told());
+        var stores = new RocksStores(directory, new RocksBudget(RocksLimits.DEFAULT), listener);
         Store live = stores.open("one");
         StoreBatch batch = live.batch();
         batch.put(ColumnFamily.LATEST, Bytes.utf8("k"), Bytes.utf8("v"));
@@ -66,18 +68,5 @@ class RocksStatsTest {
         assertEquals(0, stores.stats().orElseThrow().families().getFirst().keys());
         next.close();
         assertEquals(Optional.empty(), stores.stats());
-    }
-
-    private final class Told implements StoreListener {
-
-        @Override
-        public void wrote(long nanos) {
-            told.add("wrote");
-        }
-
-        @Override
-        public void flushed(long nanos) {
-            told.add("flushed");
-        }
     }
 }
