@@ -79,9 +79,16 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         if (missedReady && isReady()) ready();
     }
 
-    /** Passes an event on to the service, if that has started. */
+    /**
+     * Passes an event on to the service, if the service has started. A gRPC error that the service
+     * throws fails the call.
+     */
     void toService(Consumer<Listener<Q>> event) {
-        if (service.isPresent()) context.run(() -> event.accept(service.orElseThrow()));
+        try {
+            if (service.isPresent()) context.run(() -> event.accept(service.orElseThrow()));
+        } catch (StatusRuntimeException refusal) {
+            Responses.refuse(this, refusal);
+        }
     }
 
     /** The client takes responses again. */

@@ -186,8 +186,7 @@ public final class Permit {
                 known.newest(group),
                 user -> {
                     var permissions = new RequestPermissions(user, known, group);
-                    return permissions.mayRun(operation)
-                            || permissions.isLeftToTheLog(RequestPermissions.request(operation));
+                    return permissions.mayRun(operation) || permissions.isLeftToTheLog(operation);
                 });
     }
 

@@ -147,14 +147,14 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
     }
 
-    /** The request in an operation of a pipeline, or the operation if it has none. */
-    static Object request(PipelineOperation operation) {
+    /** The context of the request in an operation of a pipeline. */
+    public static RequestContext contextOf(PipelineOperation operation) {
         return switch (operation.getOperationCase()) {
-            case PUT -> operation.getPut();
-            case DELETE -> operation.getDelete();
-            case TXN -> operation.getTxn();
-            case GET -> operation.getGet();
-            case OPERATION_NOT_SET -> operation;
+            case PUT -> operation.getPut().getContext();
+            case DELETE -> operation.getDelete().getContext();
+            case TXN -> operation.getTxn().getContext();
+            case GET -> operation.getGet().getContext();
+            case OPERATION_NOT_SET -> RequestContext.getDefaultInstance();
         };
     }
 
@@ -171,6 +171,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
                     case PutRequest put -> put.getContext();
                     case DeleteRequest delete -> delete.getContext();
                     case TxnRequest txn -> txn.getContext();
+                    case PipelineOperation operation when !operation.hasGet() ->
+                            contextOf(operation);
                     default -> RequestContext.getDefaultInstance();
                 };
         return write.getClientId() != 0

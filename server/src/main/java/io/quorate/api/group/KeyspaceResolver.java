@@ -9,6 +9,7 @@ import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.replica.api.Failure;
@@ -47,14 +48,6 @@ public final class KeyspaceResolver {
     private final Function<String, Optional<Keyspace>> applied;
     private final Supplier<Directory> directory;
 
-    /** Creates a resolver for a group that knows only its own keyspaces. */
-    public KeyspaceResolver(
-            Consumer<ReplicaInput> mailbox,
-            GrpcErrors failures,
-            Function<String, Optional<Keyspace>> applied) {
-        this(mailbox, failures, applied, () -> Directory.EMPTY);
-    }
-
     /**
      * @param mailbox takes the requests to the replica
      * @param applied finds a keyspace whose keys are in the applied state
@@ -80,19 +73,17 @@ public final class KeyspaceResolver {
                 directory);
     }
 
-    private static boolean isDefault(String name) {
-        return name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
-    }
-
-    /** The live keyspace with this name in the applied state. */
+    /** The id of the keyspace with this name, if its keys are in this group's applied state. */
     public Optional<Integer> find(String name) {
-        if (!isDefault(name)) return applied.apply(name).map(Keyspace::id);
+        boolean isDefault = name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
+        if (!isDefault) return applied.apply(name).map(Keyspace::id);
         return failures.group().isFirst() ? Optional.of(Keyspaces.DEFAULT) : Optional.empty();
     }
 
     /**
-     * The id of the keyspace that a fencing token names or, for an unknown name, an id under which
-     * no lock is held. Throws a gRPC error if the keyspace is not in this group.
+     * The id of the keyspace that a fencing token names. An unknown name gives an id that no
+     * keyspace has, so the token counts as stale. Throws a gRPC error if the keyspace is not in
+     * this group.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -110,24 +101,6 @@ public final class KeyspaceResolver {
     }
 
     /**
-     * Handles a failed lookup by redirecting to the last known route, if there is one, so that
-     * other groups stay available while group 1 is not. The route is marked as unconfirmed.
-     */
-    private Consumer<Failure> routeOrFail(String name, FailureCallback caller) {
-        return why ->
-                directory
-                        .get()
-                        .named(name)
-                        .map(KeyspaceErrors::lastKnownIn)
-                        .ifPresentOrElse(caller::refused, () -> caller.failed(why));
-    }
-
-    /** Whether this node knows the keyspaces of a write and of its fencing token. */
-    boolean knows(RequestContext write) {
-        return ofWrite(write).isPresent();
-    }
-
-    /**
      * The keyspace id of a write, if this node knows it and the keyspace of the write's fencing
      * token.
      */
@@ -140,31 +113,40 @@ public final class KeyspaceResolver {
      * Resolves the keyspace of a write. The write stays bound to this keyspace, even if the name is
      * later reused.
      *
-     * @param then may throw a gRPC error, which fails the call
+     * @param then may throw a gRPC error. If the keyspace is known at once, the error passes
+     *     through this method. Otherwise it fails the call
      */
     public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
-        Optional<Integer> known = ofWrite(write);
-        if (known.isPresent()) Responses.checked(call, () -> then.accept(known.get()));
-        else resolveOnceConfirmed(write.getKeyspace(), call, then);
+        resolve(ofWrite(write), write.getKeyspace(), call, then);
+    }
+
+    /** Resolves a keyspace by name, in the same way as the keyspace of a write. */
+    public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
+        resolve(find(name), name, call, then);
+    }
+
+    private void resolve(
+            Optional<Integer> known, String name, StreamObserver<?> call, IntConsumer then) {
+        if (known.isPresent()) then.accept(known.get());
+        else
+            confirm(
+                    name,
+                    failureCallback(call),
+                    id -> Responses.checked(call, () -> then.accept(id)));
     }
 
     /**
-     * Resolves a keyspace by name. The call stays bound to this keyspace, even if the name is later
-     * reused.
+     * Runs a task once this node has applied all that group 1 has committed so far.
      *
      * @param then may throw a gRPC error, which fails the call
      */
-    public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
-        Optional<Integer> known = find(name);
-        if (known.isPresent()) Responses.checked(call, () -> then.accept(known.get()));
-        else resolveOnceConfirmed(name, call, then);
+    public void catchUp(StreamObserver<?> call, Runnable then) {
+        confirm(Keyspaces.DEFAULT_NAME, failureCallback(call), _ -> Responses.checked(call, then));
     }
 
-    private void resolveOnceConfirmed(String name, StreamObserver<?> call, IntConsumer then) {
-        confirm(
-                name,
-                FailureCallback.of(call, failures),
-                keyspace -> Responses.checked(call, () -> then.accept(keyspace)));
+    /** The callback that ends a call with the reason why its read failed. */
+    public FailureCallback failureCallback(StreamObserver<?> call) {
+        return FailureCallback.of(call, failures);
     }
 
     /**
@@ -247,8 +229,8 @@ public final class KeyspaceResolver {
         }
 
         /**
-         * Redirects if the keyspace lives in another group: the read may have failed only because
-         * it asked for a revision that group 1 lacks.
+         * Redirects the client if the keyspace lives in another group. The read may have failed
+         * only because it asked for a revision of that group, which group 1 has not reached.
          */
         @Override
         public void failed(Failure why) {
@@ -272,15 +254,21 @@ public final class KeyspaceResolver {
         mailbox.accept(level.read(ReadCallback.of(keys, ifLive, caller::failed)));
     }
 
-    /** Looks up a keyspace with a linearizable read. */
+    /**
+     * Looks up a keyspace with a linearizable read. If that read fails, the client is redirected to
+     * the keyspace's last known group, so that other groups stay available while group 1 is not.
+     */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
-        BiConsumer<KeyValueMachine, ReplicaPosition> lookup =
-                (_, _) ->
-                        find(name)
-                                .ifPresentOrElse(then::accept, () -> caller.refused(notHere(name)));
-        mailbox.accept(
-                new ReplicaInput.Read(
-                        ReplicaInput.ReadLevel.LINEARIZABLE,
-                        ReadCallback.of(lookup, routeOrFail(name, caller))));
+        Runnable refuse = () -> caller.refused(notHere(name));
+        Consumer<Failure> redirectOrFail =
+                why -> {
+                    Optional<KeyspaceLocation> known = directory.get().named(name);
+                    if (known.isPresent()) caller.refused(KeyspaceErrors.lastKnownIn(known.get()));
+                    else caller.failed(why);
+                };
+        var lookup =
+                ReadCallback.of(
+                        (_, _) -> find(name).ifPresentOrElse(then::accept, refuse), redirectOrFail);
+        mailbox.accept(ReadLevel.LINEARIZABLE.read(lookup));
     }
 }

@@ -5,6 +5,8 @@ import io.quorate.call.ResponseHeaders;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
@@ -82,6 +84,24 @@ public sealed interface ReadLevel {
         @Override
         public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
             return headers.ofRead(position, level);
+        }
+
+        /**
+         * Fails an eventual read at a member that has applied no entry. Such a member has no state
+         * yet, and must not report that there are no keys.
+         */
+        private record EventualReadGuard(ReadCallback response) implements ReadCallback {
+
+            @Override
+            public void serve(KeyValueMachine state, ReplicaPosition position) {
+                if (state.applied().index() == 0) response.failed(new Failure.NoState());
+                else response.serve(state, position);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                response.failed(failure);
+            }
         }
     }
 

@@ -1,20 +1,18 @@
 package io.quorate.api.group;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.KeyspaceResolver.KeyspaceReader;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.FailureCallback;
-import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.OpenReads;
 import io.quorate.call.memory.ResponseBudget;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,90 +20,47 @@ import java.util.function.Function;
 /**
  * Runs long reads off the event loop. The loop waits for the consistency level, as for any read,
  * and takes a view (a snapshot of the store), which a thread pool then reads.
+ *
+ * @param pool runs the reads of views; must not be the event loop
+ * @param ofNode counts the open views and sorted ranges of all groups of this node
  */
-public final class ViewReads {
+public record ViewReads(
+        KeyspaceResolver names,
+        ResponseHeaders headers,
+        Executor pool,
+        ResponseBudget responseBudget,
+        OpenReads ofNode) {
 
     /**
-     * How many views a node may have open. Each keeps the store from reclaiming the rows that are
-     * visible in it.
+     * How many views a node may have open. Each view keeps the store from reclaiming the rows that
+     * are visible in it.
      */
     private static final int OPEN_MAX = 256;
 
-    private final KeyspaceResolver names;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-    private final Executor pool;
-    private final ResponseBudget responseBudget;
-    private final AtomicInteger open;
-    private final AtomicInteger sorts;
-
-    /** Creates the reader. The pool runs the reads of views, and must not be the event loop. */
-    public ViewReads(
-            KeyspaceResolver names,
-            ResponseHeaders headers,
-            GrpcErrors failures,
-            Executor pool,
-            ResponseBudget responseBudget,
-            OpenReads ofNode) {
-        this.names = names;
-        this.headers = headers;
-        this.failures = failures;
-        this.pool = pool;
-        this.responseBudget = responseBudget;
-        this.open = ofNode.views();
-        this.sorts = ofNode.sorts();
-    }
-
-    public ResponseHeaders headers() {
-        return headers;
-    }
-
-    public Executor pool() {
-        return pool;
-    }
-
-    public ResponseBudget responseBudget() {
-        return responseBudget;
-    }
-
-    /** The number of sorted range reads in progress on this node. */
-    public AtomicInteger sorts() {
-        return sorts;
-    }
-
-    /** Reads a view. */
+    /** Receives a view on the event loop, and must {@link #close close} it. */
     public interface ViewReader {
-        /** Gets the response header, the view, and the number of the keyspace to read. */
         void read(ResponseHeader header, KeyValueView view, int keyspace);
     }
 
-    /**
-     * Takes a view as soon as the state satisfies the consistency level.
-     *
-     * @param keyspace the name of the keyspace to read
-     * @param failureCallback is told why the read failed, for example because there is no such
-     *     keyspace
-     * @param then called on the event loop; it must {@link #close close} the view
-     */
+    /** Takes a view of the named keyspace as soon as the state satisfies the consistency level. */
     public void begin(
             ReadLevel level,
             String keyspace,
             ReadGuard guard,
-            FailureCallback failureCallback,
+            FailureCallback caller,
             ViewReader then) {
-        names.read(
-                level,
-                keyspace,
-                guard,
-                failureCallback,
-                (state, position, id) ->
-                        open(state, failureCallback)
-                                .ifPresent(
-                                        view ->
-                                                then.read(
-                                                        level.header(headers, position),
-                                                        view,
-                                                        id)));
+        names.read(level, keyspace, guard, caller, opening(level, caller, then));
+    }
+
+    private KeyspaceReader opening(ReadLevel level, FailureCallback caller, ViewReader then) {
+        return (state, position, keyspace) -> {
+            if (ofNode.views().incrementAndGet() <= OPEN_MAX) {
+                then.read(level.header(headers, position), state.view(), keyspace);
+            } else {
+                ofNode.views().decrementAndGet();
+                caller.failed(new Failure.Overloaded("views"));
+            }
+        };
     }
 
     /**
@@ -113,45 +68,32 @@ public final class ViewReads {
      * limit on open views, because a read that has begun should not fail. It needs no leader,
      * because this node has applied the revision.
      *
-     * @param then called on the loop; it has to {@link #close close} the view
+     * @param then called on the event loop; must {@link #close close} the view
      */
     public void reopen(
-            int keyspace,
-            long revision,
-            FailureCallback failureCallback,
-            Consumer<KeyValueView> then) {
-        names.readIn(
-                new ReadLevel.AtRevision(revision),
-                keyspace,
-                Optional.empty(),
-                failureCallback,
+            int keyspace, long revision, FailureCallback caller, Consumer<KeyValueView> then) {
+        KeyspaceReader reader =
                 (state, _, _) -> {
-                    open.incrementAndGet();
+                    ofNode.views().incrementAndGet();
                     then.accept(state.view());
-                });
+                };
+        names.readIn(
+                new ReadLevel.AtRevision(revision), keyspace, Optional.empty(), caller, reader);
     }
 
-    /** How many views are open. */
+    /** How many views this node has open. */
     public int open() {
-        return open.get();
+        return ofNode.views().get();
     }
 
-    /** Whether views that are not needed at the moment should be closed. */
+    /** Whether so many views are open that idle ones should be closed. */
     public boolean isUnderPressure() {
-        return open.get() > OPEN_MAX / 2;
-    }
-
-    private Optional<KeyValueView> open(KeyValueMachine state, FailureCallback failureCallback) {
-        if (open.incrementAndGet() <= OPEN_MAX) return Optional.of(state.view());
-        open.decrementAndGet();
-        failureCallback.failed(new Failure.Overloaded("views"));
-        return Optional.empty();
+        return open() > OPEN_MAX / 2;
     }
 
     /**
-     * Reads the current state of a known keyspace on the pool, and closes the view before it
-     * reports the result. If the read fails, for example because the keyspace was deleted, the call
-     * ends with the reason.
+     * Runs a linearizable query of a keyspace on the pool. If the read fails, for example because
+     * the keyspace was deleted, the call ends with the reason.
      */
     public <T> void query(
             int keyspace,
@@ -159,54 +101,43 @@ public final class ViewReads {
             StreamObserver<?> call,
             Function<KeyValueView, T> query,
             BiConsumer<ResponseHeader, T> then) {
-        FailureCallback failureCallback = failureCallback(call);
-        names.readIn(
-                ReadLevel.LINEARIZABLE,
-                keyspace,
-                guard.keys(keyspace),
-                failureCallback,
+        FailureCallback caller = names.failureCallback(call);
+        ViewReader reader =
+                (header, view, _) ->
+                        onPool(view, caller, query, found -> then.accept(header, found));
+        KeyspaceReader ifAdmitted =
                 (state, position, _) -> {
-                    if (!guard.admits(state, keyspace, failureCallback)) return;
-                    ResponseHeader header = ReadLevel.LINEARIZABLE.header(headers, position);
-                    open(state, failureCallback)
-                            .ifPresent(
-                                    view ->
-                                            pool.execute(
-                                                    () -> query(call, header, view, query, then)));
-                });
+                    if (!guard.admits(state, keyspace, caller)) return;
+                    opening(ReadLevel.LINEARIZABLE, caller, reader)
+                            .serve(state, position, keyspace);
+                };
+        names.readIn(ReadLevel.LINEARIZABLE, keyspace, guard.keys(keyspace), caller, ifAdmitted);
     }
 
-    private <T> void query(
-            StreamObserver<?> call,
-            ResponseHeader header,
+    /** Queries a view on the pool, closes the view, and then reports the result from the pool. */
+    public <T> void onPool(
             KeyValueView view,
+            FailureCallback caller,
             Function<KeyValueView, T> query,
-            BiConsumer<ResponseHeader, T> then) {
-        T result;
-        try {
-            result = query.apply(view);
-        } catch (IllegalStateException storeIsClosed) {
-            failAsStopping(call);
-            return;
-        } finally {
-            close(view);
-        }
-        then.accept(header, result);
-    }
-
-    /** The failure callback for a call that reads. */
-    public FailureCallback failureCallback(StreamObserver<?> call) {
-        return FailureCallback.of(call, failures);
+            Consumer<T> then) {
+        pool.execute(
+                () -> {
+                    T result;
+                    try {
+                        result = query.apply(view);
+                    } catch (IllegalStateException storeIsClosed) {
+                        caller.failed(new Failure.ShuttingDown());
+                        return;
+                    } finally {
+                        close(view);
+                    }
+                    then.accept(result);
+                });
     }
 
     /** Closes a view. Any thread may call this. */
     public void close(KeyValueView view) {
         view.close();
-        open.decrementAndGet();
-    }
-
-    /** Ends a call because the store was closed during its read. */
-    public void failAsStopping(StreamObserver<?> call) {
-        failureCallback(call).failed(new Failure.ShuttingDown());
+        ofNode.views().decrementAndGet();
     }
 }

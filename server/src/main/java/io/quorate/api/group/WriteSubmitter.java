@@ -9,6 +9,7 @@ import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.RejectionErrors;
 import io.quorate.call.Requests;
+import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -17,6 +18,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
 import io.quorate.transport.Responses;
@@ -24,46 +26,45 @@ import io.quorate.transport.Responses;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Submits commands to the replica, and responds to calls with their outcomes. */
-public final class WriteSubmitter {
+/**
+ * Posts commands to the {@link ReplicaMailbox} of their group, and responds to the calls with the
+ * outcomes. The replica takes a command from its mailbox, proposes it, and calls back once the
+ * command is applied or has failed.
+ */
+public record WriteSubmitter(
+        ReplicaMailbox mailbox, ResponseHeaders headers, GrpcErrors failures, CallListener calls) {
 
-    private final Consumer<ReplicaInput.Write> mailbox;
-    private final GrpcErrors failures;
-    private final CallListener calls;
-
-    public WriteSubmitter(
-            Consumer<ReplicaInput.Write> mailbox, GrpcErrors failures, CallListener calls) {
-        this.mailbox = mailbox;
-        this.failures = failures;
-        this.calls = calls;
+    /** Posts a client's put, delete or transaction to the mailbox, and responds to the call. */
+    public <T> void write(Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
+        mailbox.post(toInput(permit, write, responses));
     }
 
     /**
-     * Submits a write and responds to the call. If the call ends before the write reaches the log,
-     * the write is dropped, because its client may have gone on to a newer one.
+     * The mailbox's input for a client's write. If the call ends before the write reaches the log,
+     * the write is dropped, because its client may have gone on to a newer write.
      */
-    public <T> void write(Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
-        post(
+    public <T> ReplicaInput.Write toInput(
+            Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
+        BooleanSupplier isWanted = () -> !Responses.isCancelled(responses);
+        return toInput(
                 permit.bind(write.command()),
                 responses,
                 write::validate,
                 write.response(),
-                (objection, position) -> write.refusal(objection, position, calls),
-                () -> !Responses.isCancelled(responses));
+                isWanted);
     }
 
-    /** Submits a command for the call that is being handled. An invalid command fails the call. */
+    /** Posts a command for the call that is being handled. Throws a gRPC error if it is invalid. */
     public <T> void serve(
             Command command,
             StreamObserver<T> responses,
             BiFunction<Outcome, ReplicaPosition, T> response) {
-        Responses.checked(responses, () -> command(Permit.ofCall(), command, responses, response));
+        command(Permit.ofCall(), command, responses, response);
     }
 
-    /** Submits a command and responds to the call. Throws a gRPC error if it is invalid. */
+    /** Posts a command and responds to the call. Throws a gRPC error if the command is invalid. */
     public <T> void command(
             Permit permit,
             Command command,
@@ -73,7 +74,7 @@ public final class WriteSubmitter {
     }
 
     /**
-     * Submits a command whose outcome may amount to a rejection, and responds to the call.
+     * Posts a command whose outcome may amount to a rejection, and responds to the call.
      *
      * @param validate turns such an outcome into that rejection
      */
@@ -84,21 +85,23 @@ public final class WriteSubmitter {
             UnaryOperator<Outcome> validate,
             BiFunction<Outcome, ReplicaPosition, T> response) {
         Requests.check(Limits.whyInvalid(command));
-        post(
-                permit.bind(command),
-                responses,
-                validate,
-                response,
-                (objection, _) -> RejectionErrors.status(objection, calls),
-                () -> true);
+        mailbox.post(toInput(permit.bind(command), responses, validate, response, () -> true));
     }
 
-    private <T> void post(
+    /**
+     * The error for a command that the state machine rejected. If the command repeats a write that
+     * was already applied, the error carries a response header.
+     */
+    public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
+        StatusRuntimeException status = RejectionErrors.status(rejection, calls);
+        return GrpcErrors.withReceipt(status, () -> headers.ofChange(position));
+    }
+
+    private <T> ReplicaInput.Write toInput(
             Command command,
             StreamObserver<T> responses,
             UnaryOperator<Outcome> validate,
             BiFunction<Outcome, ReplicaPosition, T> response,
-            BiFunction<Rejection, ReplicaPosition, StatusRuntimeException> refusal,
             BooleanSupplier isWanted) {
         // Keep the request's memory charged until the command ends, even if the client leaves.
         Runnable releaseMemory = CallMeter.ofCall().retain();
@@ -110,7 +113,7 @@ public final class WriteSubmitter {
                         releaseMemory.run();
                         Outcome outcome = validate.apply(applied);
                         if (outcome instanceof Outcome.Refused refused) {
-                            Responses.fail(responses, refusal.apply(refused.rejection(), position));
+                            Responses.fail(responses, refusal(refused.rejection(), position));
                         } else {
                             Responses.send(responses, response.apply(outcome, position));
                         }
@@ -139,6 +142,6 @@ public final class WriteSubmitter {
                                         deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2);
                     }
                 };
-        mailbox.accept(new ReplicaInput.Write(CommandCodec.encode(command), callback));
+        return new ReplicaInput.Write(CommandCodec.encode(command), callback);
     }
 }

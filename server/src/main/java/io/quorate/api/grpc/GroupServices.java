@@ -10,8 +10,6 @@ import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ViewReads;
-import io.quorate.api.group.WriteSubmitter;
-import io.quorate.api.kv.HistoricalGets;
 import io.quorate.api.kv.KvService;
 import io.quorate.api.kv.MultiTxns;
 import io.quorate.api.kv.Pipelines;
@@ -83,10 +81,10 @@ final class GroupServices implements GroupCalls {
                         node.memory());
         reads = context.reads();
         localGroups = node.localGroups();
-        var historicalGets = new HistoricalGets(context.reads());
+
         var lockContext = new LockContext(context, group.watches(), System::nanoTime);
         description = new StatusBuilder(links, headers, group, node.localGroups());
-        pipelines = new Pipelines(context, loop, historicalGets, node.calls(), node.memory());
+        pipelines = new Pipelines(context, loop, node.memory());
         maintenance =
                 new MaintenanceService(
                         loop,
@@ -110,11 +108,7 @@ final class GroupServices implements GroupCalls {
         leases = new LeasesService(context, group.state());
         services.addAll(
                 List.of(
-                        new KvService(
-                                context,
-                                historicalGets,
-                                pipelines,
-                                multiTxns(node, group, context)),
+                        new KvService(context, pipelines, multiTxns(node, context)),
                         new TransactionsService(context, group, node.localGroups().txns()),
                         new KeyspacesService(
                                 context, placement, new RingRecovery(context, group, surveyor)),
@@ -140,21 +134,14 @@ final class GroupServices implements GroupCalls {
         maintenance.start();
     }
 
-    private static MultiTxns multiTxns(
-            ServiceContext node, ServedGroup group, GroupContext context) {
+    private static MultiTxns multiTxns(ServiceContext node, GroupContext context) {
         LocalGroups groups = node.localGroups();
-        var writes =
-                new WriteSubmitter(
-                        write -> group.mailbox().post(groups.txns().begin(group.id(), write)),
-                        context.failures(),
-                        node.calls());
         return new MultiTxns(
+                context,
                 groups.firstState(),
                 groups::directory,
                 node.access().sync(),
-                writes,
-                context.headers(),
-                context.failures());
+                groups.txns());
     }
 
     EtcdApi.FirstGroup forEtcd(ServedGroup first) {

@@ -5,8 +5,10 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.group.ClientWrite;
 import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
+import io.quorate.api.group.ViewReads;
 import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
+import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.ResponseHeaders;
@@ -20,7 +22,9 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
@@ -29,16 +33,19 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Translates requests to commands and reads, and outcomes to responses, for single calls and for
- * pipelines. Each method throws a gRPC error for an invalid request.
+ * Translates the requests of single calls and of pipelines to commands and reads. Each method
+ * throws a gRPC error for an invalid request.
  */
 final class KvRequests {
 
@@ -50,15 +57,31 @@ final class KvRequests {
             return request.getContext().getKeyspace();
         }
 
-        /** Reads the current state. */
-        GetResponse read(
-                KeyValueMachine state,
-                int keyspace,
-                ReplicaPosition position,
-                ResponseHeaders headers) {
-            var response = GetResponse.newBuilder().setHeader(level.header(headers, position));
-            state.get(keyspace, key)
-                    .ifPresent(live -> response.setKv(WireKeys.keyValue(request.getKey(), live)));
+        /** Reads the key in the current state. */
+        GetResponse read(KeyValueMachine state, int keyspace, ResponseHeader header) {
+            return response(header, state.get(keyspace, key));
+        }
+
+        /**
+         * Reads the key at a past revision. That may read the disk, so it runs off the event loop,
+         * and both callbacks may be called on any thread.
+         */
+        void readPast(ViewReads reads, FailureCallback caller, Consumer<GetResponse> then) {
+            ViewReads.ViewReader reader =
+                    (header, view, keyspace) -> {
+                        Function<KeyValueView, GetResponse> query =
+                                past ->
+                                        response(
+                                                header,
+                                                past.getAt(keyspace, key, header.getRevision()));
+                        reads.onPool(view, caller, query, then);
+                    };
+            reads.begin(level, keyspace(), guard, caller, reader);
+        }
+
+        private GetResponse response(ResponseHeader header, Optional<Version> found) {
+            var response = GetResponse.newBuilder().setHeader(header);
+            if (found.isPresent()) response.setKv(WireKeys.keyValue(request.getKey(), found.get()));
             return response.build();
         }
     }
@@ -117,8 +140,7 @@ final class KvRequests {
             throw GrpcErrors.invalid(
                     "a bulk delete needs a range, and has no return_previous, fence or client_id");
         }
-        return new ClientWrite<>(
-                new Command.BulkDelete(range), write.matches(), write.response(), write.receipt());
+        return new ClientWrite<>(new Command.BulkDelete(range), write.matches(), write.response());
     }
 
     ClientWrite<TxnResponse> txn(int keyspace, TxnRequest request) {
@@ -142,8 +164,7 @@ final class KvRequests {
         }
         Command.Write requested = fenced(change, context);
         Requests.check(Limits.whyInvalid(requested));
-        return new ClientWrite<>(
-                numbered(requested, context), matches, response, headers::ofChange);
+        return new ClientWrite<>(numbered(requested, context), matches, response);
     }
 
     /** Wraps the change with the request's fencing token, if it has one. */

@@ -2,6 +2,7 @@ package io.quorate.api.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.ClientWrite;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
@@ -9,7 +10,6 @@ import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.transport.Responses;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
@@ -24,80 +24,73 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.UpdateResponse;
 
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+
 /**
- * Serves puts, gets, deletes, ranges and transactions, as single calls and on streams of batches.
- * It checks requests, and the replica answers them.
+ * Serves puts, gets, deletes, ranges and transactions, as single calls and in pipelines (streams of
+ * batches). It checks the requests, and the replica answers them.
  */
 public final class KvService extends KvGrpc.KvImplBase {
 
-    private final KeyspaceResolver names;
-    private final WriteSubmitter writes;
-    private final ResponseHeaders headers;
+    private final GroupContext group;
     private final KvRequests requests;
-    private final GrpcErrors failures;
-    private final HistoricalGets historicalGets;
-    private final RangeReads ranges;
     private final Pipelines pipelines;
     private final MultiTxns multiTxns;
 
-    public KvService(
-            GroupContext context,
-            HistoricalGets historicalGets,
-            Pipelines pipelines,
-            MultiTxns multiTxns) {
-        this.multiTxns = multiTxns;
-        this.names = context.names();
-        this.writes = context.writes();
-        this.headers = context.headers();
-        this.requests = new KvRequests(context.names(), context.headers());
-        this.failures = context.failures();
-        this.historicalGets = historicalGets;
-        this.ranges = new RangeReads(context.reads());
+    public KvService(GroupContext group, Pipelines pipelines, MultiTxns multiTxns) {
+        this.group = group;
+        this.requests = new KvRequests(group.names(), group.headers());
         this.pipelines = pipelines;
+        this.multiTxns = multiTxns;
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> responses) {
-        Permit permit = Permit.ofCall();
-        names.resolve(
-                request.getContext(),
-                responses,
-                keyspace -> writes.write(permit, requests.put(keyspace, request), responses));
+        // requests.put validates the request, and builds a Command.Put of its key, value and lease.
+        write(request.getContext(), responses, keyspace -> requests.put(keyspace, request));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteResponse> responses) {
-        Permit permit = Permit.ofCall();
-        names.resolve(
-                request.getContext(),
-                responses,
-                keyspace -> writes.write(permit, requests.delete(keyspace, request), responses));
-    }
-
-    @Override
-    public void update(UpdateRequest request, StreamObserver<UpdateResponse> responses) {
-        names.resolve(
-                request.getContext(),
-                responses,
-                _ -> {
-                    throw GrpcErrors.unsupported(
-                            "a consensus keyspace has no counters or sets that merge: use a"
-                                    + " transaction, or a quorum keyspace; not done");
-                });
+        write(request.getContext(), responses, keyspace -> requests.delete(keyspace, request));
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> responses) {
+        write(request.getContext(), responses, keyspace -> requests.txn(keyspace, request));
+    }
+
+    /**
+     * Looks up the id of the request's keyspace, builds the command for that id, and has the {@link
+     * WriteSubmitter} post the command to the replica's mailbox.
+     */
+    private <T> void write(
+            RequestContext context,
+            StreamObserver<T> responses,
+            IntFunction<ClientWrite<T>> toWrite) {
         Permit permit = Permit.ofCall();
-        names.resolve(
-                request.getContext(),
-                responses,
-                keyspace -> writes.write(permit, requests.txn(keyspace, request), responses));
+        WriteSubmitter writes = group.writes();
+        IntConsumer submit = keyspace -> writes.write(permit, toWrite.apply(keyspace), responses);
+        group.names().resolve(context, responses, submit);
+    }
+
+    @Override
+    public void update(UpdateRequest request, StreamObserver<UpdateResponse> responses) {
+        IntConsumer refuse =
+                _ -> {
+                    throw GrpcErrors.unsupported(
+                            "a consensus keyspace has no counters or sets that merge: use a"
+                                    + " transaction, or a quorum keyspace; not done");
+                };
+        group.names().resolve(request.getContext(), responses, refuse);
     }
 
     @Override
@@ -107,33 +100,24 @@ public final class KvService extends KvGrpc.KvImplBase {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> responses) {
-        Responses.checked(responses, () -> get(requests.get(Permit.ofCall(), request), responses));
-    }
-
-    private void get(KvRequests.Get get, StreamObserver<GetResponse> responses) {
-        FailureCallback caller = FailureCallback.of(responses, failures);
-        switch (get.level()) {
-            case ReadLevel.Current _, ReadLevel.Session _, ReadLevel.Bounded _ ->
-                    names.read(
-                            get.level(),
-                            get.keyspace(),
-                            get.guard(),
-                            caller,
-                            (state, position, keyspace) ->
-                                    Responses.send(
-                                            responses,
-                                            get.read(state, keyspace, position, headers)));
-            case ReadLevel.AtRevision at ->
-                    historicalGets.begin(
-                            get, at, caller, response -> Responses.send(responses, response));
+        KvRequests.Get get = requests.get(Permit.ofCall(), request);
+        FailureCallback caller = group.names().failureCallback(responses);
+        if (get.level() instanceof ReadLevel.AtRevision) {
+            get.readPast(group.reads(), caller, response -> Responses.send(responses, response));
+            return;
         }
+        KeyspaceResolver.KeyspaceReader respond =
+                (state, position, keyspace) -> {
+                    ResponseHeader header = get.level().header(group.headers(), position);
+                    Responses.send(responses, get.read(state, keyspace, header));
+                };
+        group.names().read(get.level(), get.keyspace(), get.guard(), caller, respond);
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
-        Responses.checked(
-                responses,
-                () -> ranges.begin(request, (ServerCallStreamObserver<RangeResponse>) responses));
+        RangePager.begin(
+                group.reads(), request, (ServerCallStreamObserver<RangeResponse>) responses);
     }
 
     @Override

@@ -100,8 +100,11 @@ final class MultiTxnParts {
     private boolean matchesResults(Outcome.Committed committed) {
         var all = Txn.newBuilder();
         parts.forEach(part -> all.addAllSuccess(part.request().getTxn().getSuccessList()));
-        return WriteResponses.matches(
-                all.build(), new Outcome.Txn(0, Outcome.Branch.SUCCESS, committed.results()));
+        return WriteResponses.matches(all.build(), succeeded(committed.results()));
+    }
+
+    private static Outcome.Txn succeeded(List<Outcome> results) {
+        return new Outcome.Txn(0, Outcome.Branch.SUCCESS, results);
     }
 
     private Optional<FailedCompare.Builder> failed(Outcome.Unmet unmet) {
@@ -126,10 +129,8 @@ final class MultiTxnParts {
         Map<GroupId, Floor> met = new TreeMap<>();
         if (outcome instanceof Outcome.Unmet unmet) {
             met.put(unmet.group(), new Floor(position.epoch(), unmet.revision()));
-            response.setFailed(
-                    failed(unmet)
-                            .orElseThrow()
-                            .setHeader(headers.ofPart(unmet.group(), met.get(unmet.group()))));
+            ResponseHeader header = headers.ofPart(unmet.group(), met.get(unmet.group()));
+            response.setFailed(failed(unmet).orElseThrow().setHeader(header));
         } else if (outcome instanceof Outcome.Committed committed) {
             List<GroupId> groups = groups();
             for (int i = 0; i < groups.size(); i++)
@@ -153,12 +154,7 @@ final class MultiTxnParts {
             var its = TxnResponse.newBuilder().setHeader(headers.apply(part.place().group()));
             int end = next + txn.getSuccessCount();
             if (end > results.size()) response.setResultsNotKept(true);
-            else
-                its.setResult(
-                        WriteResponses.result(
-                                txn,
-                                new Outcome.Txn(
-                                        0, Outcome.Branch.SUCCESS, results.subList(next, end))));
+            else its.setResult(WriteResponses.result(txn, succeeded(results.subList(next, end))));
             responses[part.position()] = its.build();
             next = end;
         }

@@ -4,7 +4,7 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.ClientWrite;
-import io.quorate.api.group.WriteSubmitter;
+import io.quorate.api.group.GroupContext;
 import io.quorate.auth.Permit;
 import io.quorate.auth.RightsSync;
 import io.quorate.call.GrpcErrors;
@@ -21,6 +21,8 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.txn.TxnDriver;
 import io.quorate.transport.Responses;
 import io.quorate.v1.MultiTxnPart;
 import io.quorate.v1.MultiTxnRequest;
@@ -32,35 +34,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Serves transactions across keyspaces, in the coordinating group. Runs on the event loop. */
-public final class MultiTxns {
-
-    private final KeyValueMachine first;
-    private final Supplier<Directory> directory;
-    private final RightsSync sync;
-    private final WriteSubmitter writes;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-
-    /**
-     * @param first the state of group 1, which has the names of all keyspaces
-     * @param directory the newest keyspace directory that this node has seen
-     * @param writes responds when a transaction is complete
-     */
-    public MultiTxns(
-            KeyValueMachine first,
-            Supplier<Directory> directory,
-            RightsSync sync,
-            WriteSubmitter writes,
-            ResponseHeaders headers,
-            GrpcErrors failures) {
-        this.first = first;
-        this.directory = directory;
-        this.sync = sync;
-        this.writes = writes;
-        this.headers = headers;
-        this.failures = failures;
-    }
+/**
+ * Serves transactions across keyspaces, in the coordinating group. Runs on the event loop.
+ *
+ * @param first the state of group 1, which has the names of all keyspaces
+ * @param directory the newest keyspace directory that this node has seen
+ */
+public record MultiTxns(
+        GroupContext group,
+        KeyValueMachine first,
+        Supplier<Directory> directory,
+        RightsSync sync,
+        TxnDriver txns) {
 
     static String keyspace(MultiTxnPart part) {
         return part.getKeyspace().isEmpty() ? Keyspaces.DEFAULT_NAME : part.getKeyspace();
@@ -68,21 +53,17 @@ public final class MultiTxns {
 
     /** Runs a transaction. Before refusing it based on group 1's state, catches up with group 1. */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
-        Responses.checked(
-                responses,
-                () -> {
-                    check(request);
-                    if (whyNotHere(request).isEmpty()) submit(permit, request, responses);
-                    else {
-                        Context call = Context.current();
-                        sync.catchUp(
-                                isCurrent ->
-                                        call.run(
-                                                () ->
-                                                        submitOnceConfirmed(
-                                                                isCurrent, permit, request,
-                                                                responses)));
-                    }
+        check(request);
+        if (whyNotHere(request).isEmpty()) {
+            submit(permit, request, responses);
+            return;
+        }
+        Context call = Context.current();
+        sync.catchUp(
+                isCurrent -> {
+                    Runnable submit =
+                            () -> submitOnceConfirmed(isCurrent, permit, request, responses);
+                    Responses.checked(responses, call.wrap(submit));
                 });
     }
 
@@ -92,11 +73,8 @@ public final class MultiTxns {
             MultiTxnRequest request,
             StreamObserver<MultiTxnResponse> responses) {
         Optional<StatusRuntimeException> refusal = whyNotHere(request);
-        if (refusal.isEmpty())
-            Responses.checked(responses, () -> submit(permit, request, responses));
-        else
-            Responses.fail(
-                    responses, isCurrent ? refusal.get() : failures.of(new Failure.NotConfirmed()));
+        if (refusal.isEmpty()) submit(permit, request, responses);
+        else throw isCurrent ? refusal.get() : group.failures().of(new Failure.NotConfirmed());
     }
 
     private static void check(MultiTxnRequest request) {
@@ -135,15 +113,14 @@ public final class MultiTxns {
             if (place(name).isEmpty()) return Optional.of(KeyspaceErrors.notFound(name));
         }
         MultiTxnParts parts = parts(request);
-        return parts.coordinator().equals(failures.group())
-                ? Optional.empty()
-                : Optional.of(
-                        KeyspaceErrors.coordinatedBy(parts.coordinator(), parts.firstKeyspace()));
+        if (parts.coordinator().equals(group.failures().group())) return Optional.empty();
+        return Optional.of(
+                KeyspaceErrors.coordinatedBy(parts.coordinator(), parts.firstKeyspace()));
     }
 
     /**
-     * Finds a keyspace's group and id. Skips those of deleted groups, which reappear while group 1
-     * replays its log after a restart.
+     * Finds a keyspace's group and id. A deleted keyspace that had its own group is skipped: it
+     * reappears in group 1's state while group 1 replays its log after a restart.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
@@ -165,6 +142,7 @@ public final class MultiTxns {
 
     private void submit(
             Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
+        ResponseHeaders headers = group.headers();
         Optional<SessionTokenState> session = headers.session(request.getContext());
         MultiTxnParts parts = parts(request);
         Command.MultiTxn command = parts.command();
@@ -173,8 +151,9 @@ public final class MultiTxns {
                 new ClientWrite<>(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
-                        (outcome, position) -> parts.response(outcome, position, headers, session),
-                        headers::ofChange);
-        writes.write(permit, write, responses);
+                        (outcome, position) -> parts.response(outcome, position, headers, session));
+        // The driver of two-phase commit holds back the response until the transaction is complete.
+        ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
+        group.mailbox().post(txns.begin(group.failures().group(), input));
     }
 }

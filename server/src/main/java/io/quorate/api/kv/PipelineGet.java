@@ -2,6 +2,7 @@ package io.quorate.api.kv;
 
 import io.quorate.api.group.ReadLevel;
 import io.quorate.call.AccessErrors;
+import io.quorate.call.FailureCallback;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
@@ -10,12 +11,14 @@ import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PipelineResult;
+import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
- * A get in a pipeline. Its response's size is known only once it reads. If there is no memory for
- * the response, it reads later, from a state at least as current.
+ * A get in a pipeline. The size of its response is unknown until the key is read. If there is no
+ * memory for the response, the key is read later, from a state that is at least as current.
  */
 final class PipelineGet extends PipelineStep implements ReadCallback {
 
@@ -23,12 +26,8 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     private boolean isServed;
 
     PipelineGet(PipelineStream stream, int requestBytes, KvRequests.Get request) {
-        super(stream, requestBytes, Effect.READS, resultSizeOf(request.level()));
+        super(stream, requestBytes);
         this.request = request;
-    }
-
-    private static ResultSize resultSizeOf(ReadLevel level) {
-        return mayBeHeld(level) ? ResultSize.SMALL : ResultSize.MAY_BE_LARGE;
     }
 
     /**
@@ -36,15 +35,14 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
      * pool, which does not know the remaining budget. A read with bounded staleness cannot, because
      * its staleness is measured when the replica serves it.
      */
-    private static boolean mayBeHeld(ReadLevel level) {
-        return switch (level) {
-            case ReadLevel.Current _, ReadLevel.Session _ -> true;
-            case ReadLevel.AtRevision _, ReadLevel.Bounded _ -> false;
-        };
+    boolean mayBeHeld() {
+        return request.level() instanceof ReadLevel.Current
+                || request.level() instanceof ReadLevel.Session;
     }
 
-    boolean mayBeHeld() {
-        return mayBeHeld(request.level());
+    @Override
+    boolean mayHaveLargeResult() {
+        return !mayBeHeld();
     }
 
     /** Whether the replica's state has satisfied this get's consistency level. */
@@ -52,33 +50,35 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         return isServed;
     }
 
-    KvRequests.Get request() {
-        return request;
-    }
-
     @Override
     void begin() {
-        switch (request.level()) {
-            case ReadLevel.Current _, ReadLevel.Session _, ReadLevel.Bounded _ ->
-                    stream().pipelines().post(request.level(), this);
-            case ReadLevel.AtRevision at -> stream().pipelines().readHistorical(this, at);
-        }
+        if (request.level() instanceof ReadLevel.AtRevision) readPast();
+        else stream.group.mailbox().post(request.level().read(this));
+    }
+
+    private void readPast() {
+        Executor loop = stream.pipelines.loop;
+        var caller =
+                FailureCallback.of(
+                        why -> loop.execute(() -> failed(why)),
+                        why -> loop.execute(() -> refused(why)));
+        request.readPast(stream.group.reads(), caller, got -> loop.execute(() -> complete(got)));
     }
 
     /** Reads now, after waiting for memory. The consistency level was already satisfied. */
     void resume() {
-        stream().pipelines().post(ReadLevel.EVENTUAL, this);
+        stream.group.mailbox().post(ReadLevel.EVENTUAL.read(this));
     }
 
     @Override
     public void serve(KeyValueMachine state, ReplicaPosition position) {
         isServed = true;
-        stream().served(this, state, position);
+        stream.served(this, state, position);
     }
 
     @Override
     public Optional<KeySpan> keys() {
-        return stream().pipelines().names().find(request.keyspace()).flatMap(request.guard()::keys);
+        return stream.group.names().find(request.keyspace()).flatMap(request.guard()::keys);
     }
 
     /**
@@ -94,22 +94,19 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
             return;
         }
         // The name was resolved in an earlier state, so a missing keyspace was deleted since.
-        stream()
-                .pipelines()
-                .names()
-                .find(request.keyspace())
-                .ifPresentOrElse(
-                        keyspace -> read(state, position, keyspace),
-                        () -> refused(KeyspaceErrors.notFound(request.keyspace())));
+        Optional<Integer> keyspace = stream.group.names().find(request.keyspace());
+        if (keyspace.isPresent()) read(state, position, keyspace.get());
+        else refused(KeyspaceErrors.notFound(request.keyspace()));
     }
 
     private void read(KeyValueMachine state, ReplicaPosition position, int keyspace) {
         Access access = request.guard().authorize(state, keyspace);
+        ResponseHeader header = request.level().header(stream.group.headers(), position);
         if (access != Access.ALLOWED) refused(AccessErrors.of(access));
-        else complete(request.read(state, keyspace, position, stream().pipelines().headers()));
+        else complete(request.read(state, keyspace, header));
     }
 
-    void complete(GetResponse response) {
+    private void complete(GetResponse response) {
         done(PipelineResult.newBuilder().setGet(response).build());
     }
 }

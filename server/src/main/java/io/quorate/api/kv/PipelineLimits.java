@@ -12,9 +12,6 @@ public final class PipelineLimits {
     /** How many operations a batch may hold. */
     static final int BATCH_OPERATIONS_MAX = 1_024;
 
-    /** A response is sent as soon as it has this many bytes. */
-    public static final int RESPONSE_BYTES = 1 << 20;
-
     private PipelineLimits() {}
 
     /** The error for an invalid batch, which ends its stream; empty if the batch is valid. */

@@ -2,75 +2,85 @@ package io.quorate.api.kv;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.auth.RequestPermissions;
+import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
+import io.quorate.call.FailureCallback;
+import io.quorate.core.access.Access;
 import io.quorate.replica.api.Failure;
+import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineResult;
+import io.quorate.v1.PipelineResult.Builder;
+
+import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /** One operation of a pipeline, from its request to its result. Used on the event loop. */
 abstract sealed class PipelineStep
-        permits PipelineWrite, PipelineGet, PipelineLookup, PipelineStep.Refused {
+        permits PipelineWrite, PipelineGet, PipelineStep.Lookup, PipelineStep.Refused {
 
-    /** A step's effect on the state, which determines the steps with which it may overlap. */
-    enum Effect {
-        READS,
-        WRITES,
-        NONE
-    }
+    final PipelineStream stream;
 
-    /** How large a step's result can be. */
-    enum ResultSize {
-        SMALL,
-        /** Up to some megabytes. The size is known only when the step is done. */
-        MAY_BE_LARGE
-    }
+    /** What the operation is charged in the request budget. */
+    final int requestBytes;
 
-    private final PipelineStream stream;
-    private final int requestBytes;
-    private final Effect effect;
-    private final ResultSize resultSize;
-    private final long arrivedNanos = System.nanoTime();
-    private PipelineResult result = PipelineResult.getDefaultInstance();
-    private boolean isDone;
-    private long position;
-
-    PipelineStep(PipelineStream stream, int requestBytes, Effect effect, ResultSize resultSize) {
-        this.stream = stream;
-        this.requestBytes = requestBytes;
-        this.effect = effect;
-        this.resultSize = resultSize;
-    }
-
-    /** Passes the operation to the replica. It may be done before this returns. */
-    abstract void begin();
-
-    final PipelineStream stream() {
-        return stream;
-    }
-
-    final int requestBytes() {
-        return requestBytes;
-    }
+    final long arrivedNanos = System.nanoTime();
 
     /** This step's index among the steps that its stream has begun. */
-    final long position() {
-        return position;
+    long index;
+
+    private PipelineResult result = PipelineResult.getDefaultInstance();
+    private boolean isDone;
+
+    PipelineStep(PipelineStream stream, int requestBytes) {
+        this.stream = stream;
+        this.requestBytes = requestBytes;
     }
 
-    final void setPosition(long newPosition) {
-        position = newPosition;
+    /** Authorizes an operation and makes its step. Each operation names its own keyspace. */
+    static PipelineStep of(PipelineStream stream, int bytes, PipelineOperation operation) {
+        Access access = stream.permit.authorize(operation);
+        if (access != Access.ALLOWED) return new Refused(stream, bytes, AccessErrors.of(access));
+        Optional<Integer> keyspace =
+                stream.group.names().ofWrite(RequestPermissions.contextOf(operation));
+        return keyspace.isPresent()
+                ? of(stream, bytes, operation, keyspace.get())
+                : new Lookup(stream, bytes, operation);
     }
 
-    /** When the operation arrived, by {@link System#nanoTime}. */
-    final long arrivedNanos() {
-        return arrivedNanos;
+    private static PipelineStep of(
+            PipelineStream stream, int bytes, PipelineOperation operation, int keyspace) {
+        KvRequests requests = stream.pipelines.requests;
+        try {
+            return switch (operation.getOperationCase()) {
+                case PUT -> {
+                    var put = requests.put(keyspace, operation.getPut());
+                    yield new PipelineWrite<>(stream, bytes, operation, put, Builder::setPut);
+                }
+                case DELETE -> {
+                    var delete = requests.delete(keyspace, operation.getDelete());
+                    yield new PipelineWrite<>(stream, bytes, operation, delete, Builder::setDelete);
+                }
+                case TXN -> {
+                    var txn = requests.txn(keyspace, operation.getTxn());
+                    yield new PipelineWrite<>(stream, bytes, operation, txn, Builder::setTxn);
+                }
+                case GET ->
+                        new PipelineGet(
+                                stream, bytes, requests.get(stream.permit, operation.getGet()));
+                case OPERATION_NOT_SET -> throw PipelineLimits.emptyOperation();
+            };
+        } catch (StatusRuntimeException invalid) {
+            return new Refused(stream, bytes, invalid);
+        }
     }
 
-    final Effect effect() {
-        return effect;
-    }
+    /** Passes the operation to the replica. The step may be done before this returns. */
+    abstract void begin();
 
-    final boolean mayHaveLargeResult() {
-        return resultSize == ResultSize.MAY_BE_LARGE;
+    /** Whether the result may take some megabytes. Its size is known only when the step is done. */
+    boolean mayHaveLargeResult() {
+        return false;
     }
 
     final boolean isDone() {
@@ -91,23 +101,19 @@ abstract sealed class PipelineStep
     /** Fails this operation without ending the stream. */
     final void refused(StatusRuntimeException why) {
         if (why.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-            stream.pipelines().calls().refused(CallListener.Refusal.DENIED);
+            stream.group.writes().calls().refused(CallListener.Refusal.DENIED);
         }
         done(PipelineResult.newBuilder().setFailure(PipelineFailures.of(why)).build());
     }
 
-    /** The replica could not do the operation. */
+    /** Called when the replica could not do the operation. */
     public final void failed(Failure failure) {
-        StatusRuntimeException status = stream.pipelines().status(failure);
+        StatusRuntimeException status = stream.group.failures().of(failure);
         if (PipelineFailures.endsStream(failure)) stream.endAfter(this, status);
         refused(status);
     }
 
-    static PipelineStep refused(PipelineStream stream, int bytes, StatusRuntimeException why) {
-        return new Refused(stream, bytes, why);
-    }
-
-    /** An invalid operation. It fails when its position in the stream is reached. */
+    /** An invalid or forbidden operation. It fails when its position in the stream is reached. */
     static final class Refused extends PipelineStep {
 
         /** The approximate heap size of an error, with its details and stack trace. */
@@ -116,16 +122,46 @@ abstract sealed class PipelineStep
         private final StatusRuntimeException why;
 
         private Refused(PipelineStream stream, int bytes, StatusRuntimeException why) {
-            super(stream, bytes + STATUS_BYTES, Effect.NONE, ResultSize.SMALL);
+            super(stream, bytes + STATUS_BYTES);
             this.why = why;
         }
 
         @Override
         void begin() {
-            // End the stream: the client must sign in again, and open a new one.
+            // An unauthenticated client must sign in again, and open a new stream.
             if (why.getStatus().getCode() == Status.Code.UNAUTHENTICATED)
-                stream().endAfter(this, why);
+                stream.endAfter(this, why);
             refused(why);
+        }
+    }
+
+    /**
+     * An operation whose keyspace this node does not know yet. Once the name is resolved, the real
+     * step replaces the lookup. All later operations wait until then.
+     */
+    static final class Lookup extends PipelineStep {
+
+        private final PipelineOperation operation;
+        private boolean isStarted;
+
+        private Lookup(PipelineStream stream, int requestBytes, PipelineOperation operation) {
+            super(stream, requestBytes);
+            this.operation = operation;
+        }
+
+        /** Looks up the keyspace with a linearizable read, once. */
+        @Override
+        void begin() {
+            if (isStarted) return;
+            isStarted = true;
+            var caller =
+                    FailureCallback.of(
+                            why -> stream.endWith(stream.group.failures().of(why)),
+                            why -> stream.resolved(new Refused(stream, requestBytes, why)));
+            String name = RequestPermissions.contextOf(operation).getKeyspace();
+            IntConsumer found =
+                    id -> stream.resolved(PipelineStep.of(stream, requestBytes, operation, id));
+            stream.group.names().confirm(name, caller, found);
         }
     }
 }

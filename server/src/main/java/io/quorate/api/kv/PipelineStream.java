@@ -4,7 +4,9 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
 import io.quorate.auth.Permit;
+import io.quorate.call.CallListener.Kind;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.call.memory.RequestBudget;
@@ -44,16 +46,17 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int LARGE_MAX = 16;
 
     /**
-     * How many bytes of transactions one task turns into steps: about 4,000 of their operations.
-     * The rest of a batch waits until the event loop has served its sockets.
+     * How many bytes of transactions one event loop task validates, which is about 4,000 of their
+     * puts or deletes. The rest of a batch waits until the event loop has served its sockets.
      */
     static final int TXN_BYTES_PER_TASK = 32 << 10;
 
     /** An operation not yet validated and turned into a step, and the memory charged for it. */
     private record Unchecked(PipelineOperation operation, int bytes) {}
 
-    private final Pipelines pipelines;
-    private final Permit permit = Permit.ofCall();
+    final Pipelines pipelines;
+    final GroupContext group;
+    final Permit permit = Permit.ofCall();
     private final CallMeter meter = CallMeter.ofCall();
     private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
@@ -68,15 +71,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The gets that have begun and can wait for memory, in the order sent. They read in this order,
-     * so that a later result, which cannot be sent first, never starves an earlier one of memory.
+     * The gets that have begun and can wait for memory. They read in the order sent, because
+     * results leave in that order: a later result must not take the memory that an earlier one
+     * needs.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
-    private long nextPosition;
+    private long nextIndex;
 
-    /** The position of the last operation that is still allowed to take effect. */
-    private long lastPosition = Long.MAX_VALUE;
+    /** The index of the last operation that is still allowed to take effect. */
+    private long lastIndex = Long.MAX_VALUE;
 
     private int reads;
     private int writes;
@@ -94,20 +98,13 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     PipelineStream(Pipelines pipelines, ServerCallStreamObserver<PipelineResponse> call) {
         this.pipelines = pipelines;
+        this.group = pipelines.group;
         this.call = call;
-    }
-
-    Permit permit() {
-        return permit;
-    }
-
-    Pipelines pipelines() {
-        return pipelines;
     }
 
     /** Begins to read the stream. */
     void begin() {
-        meter.onOverload(() -> endWith(pipelines.status(MemoryLimiter.TOO_MANY_REQUESTS)));
+        meter.onOverload(() -> endWith(group.failures().of(MemoryLimiter.TOO_MANY_REQUESTS)));
         call.disableAutoRequest();
         call.setOnReadyHandler(this::proceed);
         call.setOnCancelHandler(this::close);
@@ -143,16 +140,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private void checkSome() {
         for (int work = 0; work < TXN_BYTES_PER_TASK && !unchecked.isEmpty(); ) {
             Unchecked next = unchecked.poll();
-            PipelineStep step = pipelines.step(this, next.bytes(), next.operation());
-            addPendingBytes(step.requestBytes() - next.bytes());
+            PipelineStep step = PipelineStep.of(this, next.bytes(), next.operation());
+            addPendingBytes(step.requestBytes - next.bytes());
             waiting.add(step);
             if (next.operation().hasTxn()) work += next.operation().getSerializedSize();
         }
-        if (!unchecked.isEmpty()) pipelines.afterSockets().execute(context.wrap(this::checkSome));
+        if (!unchecked.isEmpty()) pipelines.afterSockets(context.wrap(this::checkSome));
         proceed();
     }
 
-    /** The client is gone. gRPC also calls the handler for cancelled calls. */
+    /** Called when the client is gone. For a canceled call, gRPC also runs the cancel handler. */
     @Override
     public void onError(Throwable gone) {
         close();
@@ -179,7 +176,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /** Whether the keyspace of the next operation is known. If not, this starts its lookup. */
     private static boolean isResolved(PipelineStep next) {
-        if (!(next instanceof PipelineLookup lookup)) return true;
+        if (!(next instanceof PipelineStep.Lookup lookup)) return true;
         lookup.begin();
         return false;
     }
@@ -187,37 +184,28 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** Replaces the waiting keyspace lookup with the real step, or with a refusal. */
     void resolved(PipelineStep next) {
         if (isClosed || end.isPresent()) return;
-        addPendingBytes(next.requestBytes() - waiting.remove().requestBytes());
+        addPendingBytes(next.requestBytes - waiting.remove().requestBytes);
         waiting.addFirst(next);
         proceed();
     }
 
     private boolean mayBegin(PipelineStep next) {
-        boolean hasItsTurn =
-                switch (next.effect()) {
-                    case READS -> writes == 0;
-                    case WRITES -> reads == 0;
-                    case NONE -> true;
-                };
-        return hasItsTurn
-                && (!next.mayHaveLargeResult()
-                        || (large < LARGE_MAX && held.isEmpty() && hasCapacity()));
+        if (next instanceof PipelineGet && writes > 0) return false;
+        if (next instanceof PipelineWrite && reads > 0) return false;
+        return !next.mayHaveLargeResult() || (large < LARGE_MAX && held.isEmpty() && hasCapacity());
     }
 
     private void begin(PipelineStep step) {
         count(step, 1);
         started.add(step);
         if (step instanceof PipelineGet get && get.mayBeHeld()) held.add(get);
-        step.setPosition(nextPosition++);
+        step.index = nextIndex++;
         step.begin();
     }
 
     private void count(PipelineStep step, int change) {
-        switch (step.effect()) {
-            case READS -> reads += change;
-            case WRITES -> writes += change;
-            case NONE -> {}
-        }
+        if (step instanceof PipelineGet) reads += change;
+        if (step instanceof PipelineWrite) writes += change;
         if (step.mayHaveLargeResult()) large += change;
     }
 
@@ -234,7 +222,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private int pendingBytesMax() {
-        RequestBudget budget = pipelines.memory().requests();
+        RequestBudget budget = pipelines.memory.requests();
         return budget.held() <= budget.bytesMax() / 2
                 ? PENDING_BYTES_MAX
                 : OVERLOADED_PENDING_BYTES_MAX;
@@ -244,7 +232,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private boolean hasCapacity() {
         if (call.isReady()) sentBytes = 0;
         if (sentBytes + resultBytes >= RESULT_BYTES_MAX) return false;
-        if (pipelines.memory().responses().hasCapacity()) return true;
+        if (pipelines.memory.responses().hasCapacity()) return true;
         waitForCapacity();
         return false;
     }
@@ -254,7 +242,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         if (isWaitingForCapacity) return;
         isWaitingForCapacity = true;
         pipelines
-                .memory()
+                .memory
                 .responses()
                 .whenAvailable(
                         () -> {
@@ -265,12 +253,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private void addPendingBytes(int change) {
         pendingBytes += change;
-        pipelines.memory().requests().acquire(change);
+        pipelines.memory.requests().acquire(change);
     }
 
     private void addResultBytes(long change) {
         resultBytes += change;
-        pipelines.memory().responses().pending(change);
+        pipelines.memory.responses().pending(change);
     }
 
     /**
@@ -297,11 +285,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return !isResuming && !held.isEmpty() && held.peek().isServed() && hasCapacity();
     }
 
-    /** A step has its result. */
+    /** Called when a step has its result. */
     void done(PipelineStep step) {
         if (isClosed) {
-            if (holdsMemoryAfterClose(step))
-                pipelines.memory().requests().release(step.requestBytes());
+            if (step instanceof PipelineWrite)
+                pipelines.memory.requests().release(step.requestBytes);
             return;
         }
         if (held.peek() == step) isResuming = false;
@@ -323,11 +311,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Ends the stream after an operation that was not done, because all later operations have to
-     * come after it. Later writes may be on their way to the log, and none of them may reach it.
+     * Ends the stream after an operation that was not done. Later writes may be on their way to the
+     * log, but must not reach it, because they would overtake the client's retry.
      */
     void endAfter(PipelineStep last, StatusRuntimeException why) {
-        lastPosition = Math.min(lastPosition, last.position());
+        lastIndex = Math.min(lastIndex, last.index);
         endWith(why);
     }
 
@@ -335,35 +323,27 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      * Whether a write that has begun may still reach the log. None does after the stream has ended.
      */
     boolean mayBeDone(PipelineStep write) {
-        return !isClosed && write.position() <= lastPosition;
+        return !isClosed && write.index <= lastIndex;
     }
 
     private void flushLater() {
         if (isFlushDue || isClosed) return;
         isFlushDue = true;
-        pipelines.loop().execute(this::flush);
+        pipelines.loop.execute(this::flush);
     }
 
     private void flush() {
         isFlushDue = false;
         if (isClosed) return;
-        var response = PipelineResponse.newBuilder();
-        long bytes = 0;
-        var metrics = new PipelineMetricsBatch();
+        var responder = new PipelineResponder(this::send);
         while (!started.isEmpty() && started.peek().isDone()) {
             PipelineStep step = started.poll();
-            addPendingBytes(-step.requestBytes());
-            response.addResults(step.result());
-            metrics.add(step);
-            bytes += step.result().getSerializedSize();
-            if (bytes >= PipelineLimits.RESPONSE_BYTES) {
-                send(response.build(), bytes);
-                response.clear();
-                bytes = 0;
-            }
+            addPendingBytes(-step.requestBytes);
+            if (step instanceof PipelineGet) responder.count(Kind.READ, step.arrivedNanos);
+            if (step instanceof PipelineWrite) responder.count(Kind.WRITE, step.arrivedNanos);
+            responder.add(step.result());
         }
-        if (response.getResultsCount() > 0) send(response.build(), bytes);
-        metrics.report(pipelines.calls());
+        responder.finish(group.writes().calls());
         proceed();
         if (started.isEmpty() && waiting.isEmpty() && unchecked.isEmpty()) endIfDue();
     }
@@ -392,18 +372,14 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         unchecked.clear();
         waiting.clear();
         held.clear();
+        // A write that has begun keeps its memory until it is done, since the replica holds it.
         int kept =
                 started.stream()
-                        .filter(step -> !step.isDone() && holdsMemoryAfterClose(step))
-                        .mapToInt(PipelineStep::requestBytes)
+                        .filter(step -> !step.isDone() && step instanceof PipelineWrite)
+                        .mapToInt(step -> step.requestBytes)
                         .sum();
         addPendingBytes(kept - pendingBytes);
         addResultBytes(-resultBytes);
         pipelines.ended(this);
-    }
-
-    /** Whether a started step keeps its memory until it is done, even after the stream closes. */
-    private static boolean holdsMemoryAfterClose(PipelineStep step) {
-        return step.effect() == PipelineStep.Effect.WRITES;
     }
 }

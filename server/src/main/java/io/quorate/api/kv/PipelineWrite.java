@@ -2,54 +2,78 @@ package io.quorate.api.kv;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.group.ClientWrite;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
+import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineResult;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnOperation;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
-/** A put, a delete or a transaction of a stream. */
-final class PipelineWrite extends PipelineStep implements WriteCallback {
+/** A put, a delete or a transaction of a pipeline. {@code T} is the type of its response. */
+final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
 
-    private final ClientWrite<?> write;
-    private final BiFunction<Outcome, ReplicaPosition, PipelineResult> response;
+    private final ClientWrite<T> write;
+    private final BiFunction<PipelineResult.Builder, T, PipelineResult.Builder> setResponse;
+    private final boolean returnsValues;
 
     PipelineWrite(
             PipelineStream stream,
             int requestBytes,
-            ResultSize resultSize,
-            ClientWrite<?> write,
-            BiFunction<Outcome, ReplicaPosition, PipelineResult> response) {
-        super(stream, requestBytes, Effect.WRITES, resultSize);
+            PipelineOperation operation,
+            ClientWrite<T> write,
+            BiFunction<PipelineResult.Builder, T, PipelineResult.Builder> setResponse) {
+        super(stream, requestBytes);
         this.write = write;
-        this.response = response;
+        this.setResponse = setResponse;
+        this.returnsValues =
+                operation.getPut().getReturnPrevious()
+                        || operation.getDelete().getReturnPrevious()
+                        || (operation.hasTxn() && !hasOnlyPlainPuts(operation.getTxn().getTxn()));
+    }
+
+    private static boolean hasOnlyPlainPuts(Txn txn) {
+        Predicate<TxnOperation> isPlainPut =
+                its -> its.hasPut() && !its.getPut().getReturnPrevious();
+        return txn.getSuccessList().stream().allMatch(isPlainPut)
+                && txn.getFailureList().stream().allMatch(isPlainPut);
+    }
+
+    @Override
+    boolean mayHaveLargeResult() {
+        return returnsValues;
     }
 
     @Override
     void begin() {
-        stream().pipelines().post(stream().permit().bind(write.command()), this);
+        Bytes command = CommandCodec.encode(stream.permit.bind(write.command()));
+        stream.group.mailbox().post(new ReplicaInput.Write(command, this));
     }
 
     @Override
     public boolean mayPropose() {
-        return stream().mayBeDone(this);
+        return stream.mayBeDone(this);
     }
 
     /** Returns the stream as the ordering key, so that all its writes take effect in order. */
     @Override
     public Object order() {
-        return stream();
+        return stream;
     }
 
-    /** Ends the stream: no later write may reach the log while this one's fate is unknown. */
+    /** Ends the stream: no later write may reach the log while this write's outcome is unknown. */
     @Override
     public void leadershipEnded() {
-        var elsewhere = new Failure.NotLeader(Optional.empty());
-        stream().endAfter(this, stream().pipelines().status(elsewhere));
+        stream.endAfter(this, stream.group.failures().of(new Failure.NotLeader(Optional.empty())));
     }
 
     @Override
@@ -58,7 +82,8 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
         if (outcome instanceof Outcome.Refused refused) {
             refused(refused.rejection(), position);
         } else {
-            done(response.apply(outcome, position));
+            T response = write.response().apply(outcome, position);
+            done(setResponse.apply(PipelineResult.newBuilder(), response).build());
         }
     }
 
@@ -67,11 +92,10 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
      * error tells the client not to retry. The exception is a gap in the sequence numbers of a
      * client whose exactly-once writes must apply in order: that ends the stream.
      */
-    private void refused(Rejection objection, ReplicaPosition position) {
-        StatusRuntimeException why =
-                write.refusal(objection, position, stream().pipelines().calls());
-        if (objection instanceof Rejection.SequenceSkipped) {
-            stream().endAfter(this, why);
+    private void refused(Rejection rejection, ReplicaPosition position) {
+        StatusRuntimeException why = stream.group.writes().refusal(rejection, position);
+        if (rejection instanceof Rejection.SequenceSkipped) {
+            stream.endAfter(this, why);
             refused(why);
         } else {
             refused(PipelineFailures.nonRetryable(why));

@@ -1,32 +1,41 @@
 package io.quorate.api.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.api.group.ReadLevel;
 import io.quorate.api.group.ViewReads;
+import io.quorate.auth.Permit;
+import io.quorate.auth.ReadGuard;
+import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
 import io.quorate.core.command.Selection;
 import io.quorate.core.state.mvcc.KeyPage;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.replica.api.Failure;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sends the pages of one range to its caller. Whenever the call can take more, a task on the pool
- * reads and sends. At most one such task runs at a time, and no thread waits for it. Between pages
- * it remembers only its position. If the caller reads nothing for long, it also closes its view,
- * and takes another when the caller goes on.
+ * Serves one range read, page by page, as fast as the client takes the pages. Whenever the call can
+ * take more, a task on the pool reads and sends. At most one such task runs at a time, and no
+ * thread waits for the client. If the client reads nothing for long, the pager closes its view of
+ * the store, and takes another view when the client goes on.
  */
 final class RangePager {
 
@@ -39,37 +48,18 @@ final class RangePager {
      */
     private static final long IDLE_SECONDS_MAX = 10;
 
-    /** The source of a range's keys. Its methods are never called concurrently. */
-    interface Source {
-
-        ResponseHeader header();
-
-        /** Opens a cursor at a key. It may take long to find the first key. */
-        RangeCursor open(Bytes start);
-
-        /** Counts the range's keys from {@code start} on, which may take long. */
-        long count(Bytes start);
-
-        boolean isOpen();
-
-        /** Closes the view. Does nothing the second time. */
-        void close();
-
-        /**
-         * Requests another source of the same range at the same revision, which {@link #begin}
-         * takes. Does nothing the second time.
-         */
-        void reopen();
-    }
+    /**
+     * How many sorted ranges a node may have open. Each keeps some megabytes until its client has
+     * taken them.
+     */
+    private static final int SORTS_MAX = 4;
 
     private final ServerCallStreamObserver<RangeResponse> call;
-    private final RangeContent content;
-    private final Selection.Order order;
-
-    /** Whether the caller wants only the count of all keys, so that no rows have to be fetched. */
-    private final boolean countsAll;
-
+    private final FailureCallback caller;
     private final ViewReads reads;
+    private final RangeContent content;
+    private final Selection selection;
+    private final Bytes end;
 
     /** How many tasks were requested since the running one began; 0 if none runs. */
     private final AtomicInteger scheduled = new AtomicInteger();
@@ -88,34 +78,53 @@ final class RangePager {
     private long lastPageNanos = System.nanoTime();
     private boolean isFinished;
 
-    /**
-     * @param start the first key
-     */
-    RangePager(
-            ServerCallStreamObserver<RangeResponse> call,
-            Bytes start,
-            Selection selection,
-            RangeContent content,
-            ViewReads reads) {
+    private RangePager(
+            ViewReads reads, RangeRequest request, ServerCallStreamObserver<RangeResponse> call) {
         this.call = call;
-        this.next = start;
-        this.left = selection.limit();
-        this.order = selection.order();
-        this.content = content;
-        this.countsAll =
-                content == RangeContent.RANGE_CONTENT_COUNT
-                        && selection.limit() == Long.MAX_VALUE
-                        && selection.filter().equals(Selection.Filter.ALL);
+        this.caller = reads.names().failureCallback(call);
         this.reads = reads;
+        this.content = request.getContent();
+        this.selection = RangeSelection.of(request, () -> !call.isCancelled());
+        this.next = Requests.bytes(request.getStart());
+        this.end = Requests.bytes(request.getEnd());
+        this.left = selection.limit();
         // gRPC accepts these handlers only before the service method returns.
         call.setOnReadyHandler(this::schedule);
         call.setOnCancelHandler(this::schedule);
     }
 
-    /** Sends pages from a source, beginning where the last one ended. */
-    void begin(Source from) {
-        source = Optional.of(from);
-        schedule();
+    /** Begins a range read. Throws a gRPC error if the request is invalid. */
+    static void begin(
+            ViewReads reads, RangeRequest request, ServerCallStreamObserver<RangeResponse> call) {
+        ReadLevel level = ReadLevel.of(request.getContext(), reads.headers());
+        Requests.checkRange(request);
+        var pager = new RangePager(reads, request, call);
+        Bytes start = pager.next;
+        ReadGuard guard = Permit.ofCall().reading(id -> new Keys.Range(id, start, pager.end));
+        reads.begin(level, request.getContext().getKeyspace(), guard, pager.caller, pager::use);
+    }
+
+    /** Sends pages from a view, beginning where the last page ended. */
+    private void use(ResponseHeader header, KeyValueView view, int keyspace) {
+        var from = new Source(header, view, keyspace);
+        if (isSorted() && reads.ofNode().sorts().incrementAndGet() > SORTS_MAX) {
+            from.close();
+            caller.failed(new Failure.Overloaded("sorted ranges"));
+        } else {
+            source = Optional.of(from);
+            schedule();
+        }
+    }
+
+    private boolean isSorted() {
+        return selection.order().isSorted();
+    }
+
+    /** Whether the client wants only the count of all keys, so that no rows have to be fetched. */
+    private boolean countsAll() {
+        return content == RangeContent.RANGE_CONTENT_COUNT
+                && selection.limit() == Long.MAX_VALUE
+                && selection.filter().equals(Selection.Filter.ALL);
     }
 
     private void schedule() {
@@ -134,30 +143,27 @@ final class RangePager {
     private void send(Source from) {
         try {
             while (!isFinished && !call.isCancelled() && call.isReady() && hasCapacity()) {
-                if (!from.isOpen()) {
+                if (from.isClosed) {
                     from.reopen();
                     return;
                 }
-                if (countsAll) sendCount(from);
+                if (countsAll()) sendCount(from);
                 else sendKeys(from);
             }
             if (!isFinished && call.isCancelled()) finish(from);
             else if (!isFinished) pause(from);
         } catch (IllegalStateException storeIsClosed) {
             finish(from);
-            reads.failAsStopping(call);
+            caller.failed(new Failure.ShuttingDown());
         }
     }
 
     private void sendCount(Source from) {
-        long keys = from.count(next);
+        var span = KeySpan.ofRange(from.keyspace, next, end);
+        long keys = from.view.countAt(span, from.header.getRevision(), selection.isWanted());
         if (call.isCancelled()) return;
-        call.onNext(
-                RangeResponse.newBuilder()
-                        .setHeader(from.header())
-                        .setLast(true)
-                        .setCount(keys)
-                        .build());
+        var response = RangeResponse.newBuilder().setHeader(from.header);
+        call.onNext(response.setLast(true).setCount(keys).build());
         call.onCompleted();
         finish(from);
     }
@@ -173,8 +179,9 @@ final class RangePager {
      * the keys already sent.
      */
     private RangeCursor open(Source from) {
-        RangeCursor opened = from.open(next);
-        if (order.isSorted()) opened.skip(count);
+        RangeCursor opened =
+                from.view.rangeAt(from.keyspace, next, end, from.header.getRevision(), selection);
+        if (isSorted()) opened.skip(count);
         return opened;
     }
 
@@ -186,7 +193,7 @@ final class RangePager {
         long nanos = System.nanoTime() - lastPageNanos;
         boolean isLong =
                 nanos >= TimeUnit.SECONDS.toNanos(IDLE_SECONDS_MAX) || reads.isUnderPressure();
-        if (isLong || !order.isSorted()) closeCursor();
+        if (isLong || !isSorted()) closeCursor();
         if (isLong) closeView(from);
         else if (idleTimer.isDone()) startIdleTimer();
     }
@@ -224,8 +231,8 @@ final class RangePager {
         KeyPage page = cursor.next(left, PAGE_BYTES);
         lastPageNanos = System.nanoTime();
         left -= page.versions().size();
-        if (!order.isSorted() && !page.versions().isEmpty()) {
-            next = successor(page.versions().getLast().key());
+        if (!isSorted() && !page.versions().isEmpty()) {
+            next = page.versions().getLast().key().successor();
         }
         boolean last = page.last() || left == 0;
         count += page.versions().size();
@@ -233,7 +240,7 @@ final class RangePager {
         if (!isCounted || last) {
             var response =
                     RangeResponse.newBuilder()
-                            .setHeader(from.header())
+                            .setHeader(from.header)
                             .setLast(last)
                             .setMore(last && !page.last());
             if (isCounted) response.setCount(count);
@@ -243,11 +250,6 @@ final class RangePager {
         if (!last) return;
         call.onCompleted();
         finish(from);
-    }
-
-    /** The first possible key after a key. */
-    private static Bytes successor(Bytes key) {
-        return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
     private KeyValue toWire(KeyVersion live) {
@@ -261,5 +263,35 @@ final class RangePager {
         isFinished = true;
         closeCursor();
         closeView(from);
+    }
+
+    /** One view of the store, at the range's revision. Only one thread uses it at a time. */
+    private final class Source {
+
+        final ResponseHeader header;
+        final KeyValueView view;
+        final int keyspace;
+        boolean isClosed;
+        boolean isReopening;
+
+        Source(ResponseHeader header, KeyValueView view, int keyspace) {
+            this.header = header;
+            this.view = view;
+            this.keyspace = keyspace;
+        }
+
+        void close() {
+            if (isClosed) return;
+            isClosed = true;
+            if (isSorted()) reads.ofNode().sorts().decrementAndGet();
+            reads.close(view);
+        }
+
+        /** Requests another view at the same revision. Does nothing the second time. */
+        void reopen() {
+            if (isReopening) return;
+            isReopening = true;
+            reads.reopen(keyspace, header.getRevision(), caller, now -> use(header, now, keyspace));
+        }
     }
 }

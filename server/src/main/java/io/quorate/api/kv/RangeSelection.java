@@ -21,23 +21,26 @@ final class RangeSelection {
 
     /** The filter, order and limit of a request. Throws a gRPC error if they are invalid. */
     static Selection of(RangeRequest request, BooleanSupplier isWanted) {
-        if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
-        long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
+        long limit = limit(request.getLimit());
+        Filter filter =
+                filter(
+                        request.getMinModRevision(),
+                        request.getMaxModRevision(),
+                        request.getMinCreateRevision(),
+                        request.getMaxCreateRevision());
+        SortBy by = by(request.getSort(), request.getSortValue());
+        Direction direction = direction(request.getOrder(), request.getOrderValue());
+        boolean isCounted = request.getContent() == RangeContent.RANGE_CONTENT_COUNT;
+        Order order = isCounted ? Order.NATURAL : new Order(by, direction);
         boolean isWhole = request.getContent() == RangeContent.RANGE_CONTENT_UNSPECIFIED;
         return new Selection(
-                filter(request),
-                order(request),
-                limit,
-                isWhole ? Retained.WHOLE : Retained.WITHOUT_VALUE,
-                isWanted);
+                filter, order, limit, isWhole ? Retained.WHOLE : Retained.WITHOUT_VALUE, isWanted);
     }
 
-    private static Filter filter(RangeRequest request) {
-        return filter(
-                request.getMinModRevision(),
-                request.getMaxModRevision(),
-                request.getMinCreateRevision(),
-                request.getMaxCreateRevision());
+    /** The most keys to read; a requested 0 means no limit. Throws a gRPC error if invalid. */
+    static long limit(long requested) {
+        if (requested < 0) throw GrpcErrors.invalid("the limit is over 2^63");
+        return requested == 0 ? Long.MAX_VALUE : requested;
     }
 
     /** A filter from a request's revision bounds; 0 means none. Throws a gRPC error if invalid. */
@@ -52,16 +55,6 @@ final class RangeSelection {
     private static long bound(long requested, long none) {
         if (requested < 0) throw GrpcErrors.invalid("a bound on revisions is over 2^63");
         return requested == 0 ? none : requested;
-    }
-
-    /** The requested order, or the natural one if the keys are only counted. */
-    private static Order order(RangeRequest request) {
-        Order requested =
-                new Order(
-                        by(request.getSort(), request.getSortValue()),
-                        direction(request.getOrder(), request.getOrderValue()));
-        boolean isCounted = request.getContent() == RangeContent.RANGE_CONTENT_COUNT;
-        return isCounted ? Order.NATURAL : requested;
     }
 
     /** Decodes the sort field. Throws a gRPC error for an unknown value. */

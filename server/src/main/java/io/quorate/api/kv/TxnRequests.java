@@ -100,11 +100,9 @@ final class TxnRequests {
                     case RANGE -> range(keyspace, read.getRange());
                     case KEYS_NOT_SET -> throw namesNoKey("read");
                 };
-        if (read.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
-        long limit = read.getLimit() == 0 ? Long.MAX_VALUE : read.getLimit();
         return new Query(
                 keys,
-                limit,
+                RangeSelection.limit(read.getLimit()),
                 content(read.getContent(), read.getContentValue()),
                 RangeSelection.filter(
                         read.getMinModRevision(),

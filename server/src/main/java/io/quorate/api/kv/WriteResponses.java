@@ -26,13 +26,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Translates the outcomes of commands to responses. */
-final class WriteResponses {
-
-    private final ResponseHeaders headers;
-
-    WriteResponses(ResponseHeaders headers) {
-        this.headers = headers;
-    }
+record WriteResponses(ResponseHeaders headers) {
 
     PutResponse put(
             ByteString key,
@@ -110,13 +104,10 @@ final class WriteResponses {
             var each = TxnOperationResult.newBuilder();
             switch (done.results().get(i)) {
                 case Outcome.Put put -> {
-                    var previous = TxnPutResult.newBuilder();
+                    var wire = TxnPutResult.newBuilder();
                     ByteString key = operation.getPut().getKey();
-                    put.previous()
-                            .ifPresent(
-                                    version ->
-                                            previous.setPrevious(WireKeys.keyValue(key, version)));
-                    each.setPut(previous);
+                    put.previous().ifPresent(old -> wire.setPrevious(WireKeys.keyValue(key, old)));
+                    each.setPut(wire);
                 }
                 case Outcome.Deleted deleted ->
                         each.setDelete(

@@ -5,26 +5,27 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.kv.PipelineFailures;
 import io.quorate.api.kv.PipelineLimits;
+import io.quorate.api.kv.PipelineResponder;
 import io.quorate.auth.Permit;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
+import io.quorate.call.CallListener.Kind;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.Observers;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.access.Access;
-import io.quorate.transport.Responses;
 import io.quorate.v1.KvGrpc;
-import io.quorate.v1.PipelineFailure;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PipelineResult;
+import io.quorate.v1.PipelineResult.Builder;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
@@ -41,13 +42,13 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
     private final GrpcErrors failures;
     private final Permit permit = Permit.ofCall();
     private final CallMeter meter = CallMeter.ofCall();
-    private final List<Result<?>> results = new ArrayList<>();
+    private final List<Result> results = new ArrayList<>();
 
     private boolean isBegun;
     private long begunNanos;
     private long requestBytes;
     private int unanswered;
-    private int gets;
+
     private long resultBytes;
 
     RingPipeline(
@@ -110,38 +111,21 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
     }
 
     private void begin(PipelineOperation operation) {
-        if (operation.hasGet()) gets++;
-        Access access = permit.authorize(operation);
-        if (access != Access.ALLOWED) {
-            fail(AccessErrors.of(access));
-            return;
-        }
-        switch (operation.getOperationCase()) {
-            case PUT -> serve(operation.getPut(), service::put, PipelineResult.Builder::setPut);
-            case DELETE ->
-                    serve(
-                            operation.getDelete(),
-                            service::delete,
-                            PipelineResult.Builder::setDelete);
-            case GET -> serve(operation.getGet(), service::get, PipelineResult.Builder::setGet);
-            case TXN -> fail(KeyspaceErrors.needsConsensus("transaction"));
-            case OPERATION_NOT_SET -> fail(PipelineLimits.emptyOperation());
-        }
-    }
-
-    private <Q, A> void serve(
-            Q request,
-            BiConsumer<Q, StreamObserver<A>> method,
-            BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> wrap) {
-        var result = new Result<>(wrap);
+        var result = new Result(operation.hasGet() ? Kind.READ : Kind.WRITE);
         results.add(result);
-        Responses.checked(result, () -> method.accept(request, result));
-    }
-
-    private void fail(StatusRuntimeException why) {
-        var result = new Result<PipelineFailure>(PipelineResult.Builder::setFailure);
-        results.add(result);
-        result.onError(why);
+        try {
+            Access access = permit.authorize(operation);
+            if (access != Access.ALLOWED) throw AccessErrors.of(access);
+            switch (operation.getOperationCase()) {
+                case PUT -> service.put(operation.getPut(), result.of(Builder::setPut));
+                case DELETE -> service.delete(operation.getDelete(), result.of(Builder::setDelete));
+                case GET -> service.get(operation.getGet(), result.of(Builder::setGet));
+                case TXN -> throw KeyspaceErrors.needsConsensus("transaction");
+                case OPERATION_NOT_SET -> throw PipelineLimits.emptyOperation();
+            }
+        } catch (StatusRuntimeException refusal) {
+            result.fail(refusal);
+        }
     }
 
     private void answered(int bytes) {
@@ -150,44 +134,35 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         if (--unanswered > 0) return;
         memory.requests().release(requestBytes);
         memory.responses().pending(-resultBytes);
-        long nanos = System.nanoTime() - begunNanos;
-        int writes = results.size() - gets;
-        if (gets > 0) calls.pipelined(CallListener.Kind.READ, gets, nanos);
-        if (writes > 0) calls.pipelined(CallListener.Kind.WRITE, writes, nanos);
-        if (!call.isCancelled()) send();
-    }
-
-    private void send() {
-        var response = PipelineResponse.newBuilder();
-        long bytes = 0;
-        for (Result<?> result : results) {
-            if (bytes >= PipelineLimits.RESPONSE_BYTES) {
-                call.onNext(response.build());
-                response.clear();
-                bytes = 0;
-            }
-            response.addResults(result.encoded);
-            bytes += result.encoded.getSerializedSize();
+        var responder = new PipelineResponder((response, _) -> call.onNext(response));
+        for (Result result : results) {
+            responder.count(result.kind, begunNanos);
+            if (!call.isCancelled()) responder.add(result.encoded);
         }
-        call.onNext(response.build());
-        call.onCompleted();
+        responder.finish(calls);
+        if (!call.isCancelled()) call.onCompleted();
     }
 
-    /** Collects one operation's response, in place of a call's response observer. */
-    private final class Result<A> implements StreamObserver<A> {
+    /** The result of one operation. */
+    private final class Result {
 
-        private final BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> wrap;
+        private final Kind kind;
         private PipelineResult encoded = PipelineResult.getDefaultInstance();
 
-        Result(BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> wrap) {
-            this.wrap = wrap;
+        Result(Kind kind) {
+            this.kind = kind;
         }
 
-        @Override
-        public void onNext(A response) {
-            PipelineResult result = wrap.apply(PipelineResult.newBuilder(), response).build();
+        /** An observer that takes the place of a call, and stores the response in this result. */
+        <A> StreamObserver<A> of(BiFunction<Builder, A, Builder> set) {
+            return Observers.of(
+                    response -> succeed(set.apply(PipelineResult.newBuilder(), response).build()),
+                    why -> fail((StatusRuntimeException) why));
+        }
+
+        private void succeed(PipelineResult result) {
             if (result.hasGet() && !memory.responses().hasCapacityFor(result))
-                onError(failures.of(MemoryLimiter.TOO_MANY_RESPONSES));
+                fail(failures.of(MemoryLimiter.TOO_MANY_RESPONSES));
             else set(result);
         }
 
@@ -195,16 +170,11 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
          * Records the operation's failure. Also counts it as a failed call in the metrics, which
          * would otherwise miss it, because the stream itself ends with OK.
          */
-        @Override
-        public void onError(Throwable cause) {
-            var why = (StatusRuntimeException) cause;
+        void fail(StatusRuntimeException why) {
             String code = why.getStatus().getCode().name();
             calls.handled(KvGrpc.SERVICE_NAME, "Pipeline", CallListener.Shape.STREAM, code, 0);
             set(PipelineResult.newBuilder().setFailure(PipelineFailures.of(why)).build());
         }
-
-        @Override
-        public void onCompleted() {}
 
         private void set(PipelineResult result) {
             encoded = result;

@@ -11,6 +11,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
@@ -37,7 +38,11 @@ class KeyspaceResolverTest {
     private final List<String> met = new ArrayList<>();
     private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     private final KeyspaceResolver names =
-            new KeyspaceResolver(mailbox::add, failures, name -> state.keyspaces().named(name));
+            new KeyspaceResolver(
+                    mailbox::add,
+                    failures,
+                    name -> state.keyspaces().named(name),
+                    () -> Directory.EMPTY);
 
     private final StreamObserver<String> call =
             new StreamObserver<>() {

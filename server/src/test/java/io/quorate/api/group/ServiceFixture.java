@@ -9,6 +9,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.LocalNodeInfo;
@@ -37,7 +38,11 @@ public final class ServiceFixture {
     public final ResponseHeaders headers =
             new ResponseHeaders(new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
     public final KeyspaceResolver names =
-            new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
+            new KeyspaceResolver(
+                    turns::post,
+                    failures,
+                    name -> state.keyspaces().named(name),
+                    () -> Directory.EMPTY);
 
     /** How much the clients have not read. */
     public long unreadBytes;
@@ -46,9 +51,9 @@ public final class ServiceFixture {
     public final ResponseBudget responseBudget =
             new ResponseBudget(BUDGET_BYTES, () -> unreadBytes, () -> nowNanos);
     public final ViewReads reads =
-            new ViewReads(names, headers, failures, Runnable::run, responseBudget, new OpenReads());
+            new ViewReads(names, headers, Runnable::run, responseBudget, new OpenReads());
     public final WriteSubmitter writes =
-            new WriteSubmitter(turns::post, failures, CallListener.NO_OP);
+            new WriteSubmitter(turns, headers, failures, CallListener.NO_OP);
     public final GroupContext context =
             new GroupContext(turns, names, writes, reads, headers, failures);
 

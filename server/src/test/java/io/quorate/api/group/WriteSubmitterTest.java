@@ -7,7 +7,6 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.transport.FakeCall;
-import io.quorate.v1.ResponseHeader;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,11 +21,7 @@ final class WriteSubmitterTest {
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.utf8(value));
         served.writes.write(
                 Permit.ANONYMOUS,
-                new ClientWrite<>(
-                        put,
-                        _ -> true,
-                        (_, standing) -> standing.revision(),
-                        _ -> ResponseHeader.getDefaultInstance()),
+                new ClientWrite<>(put, _ -> true, (_, standing) -> standing.revision()),
                 call);
         return call;
     }

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.call.CallListener;
+import io.quorate.api.group.ServiceFixture;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.SessionTokenState;
@@ -53,7 +53,11 @@ final class KvRequestsTest {
 
     private final KvRequests requests =
             new KvRequests(
-                    new KeyspaceResolver(_ -> {}, new GrpcErrors(new PeerDirectory()), _ -> none()),
+                    new KeyspaceResolver(
+                            _ -> {},
+                            new GrpcErrors(new PeerDirectory()),
+                            _ -> none(),
+                            () -> Directory.EMPTY),
                     new ResponseHeaders(SELF));
 
     private static Optional<io.quorate.core.command.Keyspace> none() {
@@ -93,14 +97,14 @@ final class KvRequestsTest {
     /** Otherwise a session would not see a write that was reported as done. */
     @Test
     void anErrorWithOutcomeDoneHasAReceipt() {
-        var write = requests.put(1, put(RequestContext.newBuilder()).build());
+        var writes = new ServiceFixture().writes;
         var standing = new ReplicaPosition(3, new Floor(2, 17));
-        var done = write.refusal(new Rejection.ResponseNotCached(), standing, CallListener.NO_OP);
+        var done = writes.refusal(new Rejection.ResponseNotCached(), standing);
         ErrorDetail detail = PipelineFailures.of(done).getDetail();
         assertEquals(OperationOutcome.DONE, detail.getOutcome());
         assertEquals(17, detail.getReceipt().getRevision());
         assertEquals(2, detail.getReceipt().getEpoch());
-        var notDone = write.refusal(new Rejection.UnknownLease(1), standing, CallListener.NO_OP);
+        var notDone = writes.refusal(new Rejection.UnknownLease(1), standing);
         assertEquals(false, PipelineFailures.of(notDone).getDetail().hasReceipt());
     }
 

@@ -18,6 +18,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
@@ -73,19 +74,16 @@ final class PipelineLookupTest {
                     }
                 };
         var names =
-                new KeyspaceResolver(mailbox::add, failures, name -> state.keyspaces().named(name));
+                new KeyspaceResolver(
+                        mailbox::add,
+                        failures,
+                        name -> state.keyspaces().named(name),
+                        () -> Directory.EMPTY);
         var memory = CallMemory.of(64 << 20, 64 << 20);
         var context =
                 GroupContext.of(
                         replica, names, headers, failures, CallListener.NO_OP, loop::add, memory);
-        client =
-                new PipelineClient(
-                        new Pipelines(
-                                context,
-                                loop::add,
-                                new HistoricalGets(context.reads()),
-                                CallListener.NO_OP,
-                                memory));
+        client = new PipelineClient(new Pipelines(context, loop::add, memory));
     }
 
     @Test

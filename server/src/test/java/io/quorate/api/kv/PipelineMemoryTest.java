@@ -13,6 +13,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.LocalNodeInfo;
@@ -49,16 +50,15 @@ final class PipelineMemoryTest {
                                 7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
         var failures = new GrpcErrors(new PeerDirectory());
         var names =
-                new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
+                new KeyspaceResolver(
+                        turns::post,
+                        failures,
+                        name -> state.keyspaces().named(name),
+                        () -> Directory.EMPTY);
         var context =
                 GroupContext.of(
                         turns, names, headers, failures, CallListener.NO_OP, loop::add, memory);
-        return new Pipelines(
-                context,
-                loop::add,
-                new HistoricalGets(context.reads()),
-                CallListener.NO_OP,
-                memory);
+        return new Pipelines(context, loop::add, memory);
     }
 
     @Test

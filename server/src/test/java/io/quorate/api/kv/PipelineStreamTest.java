@@ -17,6 +17,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
@@ -67,18 +68,16 @@ final class PipelineStreamTest {
                                 7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
         var failures = new GrpcErrors(new PeerDirectory());
         var names =
-                new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
+                new KeyspaceResolver(
+                        turns::post,
+                        failures,
+                        name -> state.keyspaces().named(name),
+                        () -> Directory.EMPTY);
         var memory = CallMemory.of(64 << 20, 64 << 20);
         var context =
                 GroupContext.of(
                         turns, names, headers, failures, CallListener.NO_OP, loop::add, memory);
-        pipelines =
-                new Pipelines(
-                        context,
-                        loop::add,
-                        new HistoricalGets(context.reads()),
-                        CallListener.NO_OP,
-                        memory);
+        pipelines = new Pipelines(context, loop::add, memory);
     }
 
     @AfterEach

@@ -22,6 +22,7 @@ import io.quorate.core.access.Access;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.LocalNodeInfo;
@@ -53,14 +54,15 @@ class RangeReadsTest {
     private final ViewReads views =
             new ViewReads(
                     new KeyspaceResolver(
-                            turns::post, failures, name -> state.keyspaces().named(name)),
+                            turns::post,
+                            failures,
+                            name -> state.keyspaces().named(name),
+                            () -> Directory.EMPTY),
                     new ResponseHeaders(
                             new LocalNodeInfo(1, new NodeId("n1"), 1, "", "", "", "raft", "")),
-                    failures,
                     Runnable::run,
                     new ResponseBudget(Long.MAX_VALUE, () -> 0, System::nanoTime),
                     new OpenReads());
-    private final RangeReads ranges = new RangeReads(views);
 
     @BeforeEach
     void fill() {
@@ -118,7 +120,7 @@ class RangeReadsTest {
         var served = new ServiceFixture();
         var call = new FakeCall<RangeResponse>();
         call.stopReading();
-        new RangeReads(served.reads).begin(RangeRequest.getDefaultInstance(), call);
+        RangePager.begin(served.reads, RangeRequest.getDefaultInstance(), call);
         served.settle();
         assertEquals(1, served.reads.open());
         call.cancel();
@@ -140,7 +142,7 @@ class RangeReadsTest {
     private static FakeCall<RangeResponse> pauseAndFinish(ServiceFixture served) {
         var call = new FakeCall<RangeResponse>();
         call.stopReading();
-        new RangeReads(served.reads).begin(RangeRequest.getDefaultInstance(), call);
+        RangePager.begin(served.reads, RangeRequest.getDefaultInstance(), call);
         served.settle();
         call.resumeReading();
         served.settle();
@@ -152,7 +154,7 @@ class RangeReadsTest {
     private FakeCall<RangeResponse> begin(RangeOrder order) {
         var call = new FakeCall<RangeResponse>();
         call.readOneAtATime();
-        ranges.begin(RangeRequest.newBuilder().setOrder(order).build(), call);
+        RangePager.begin(views, RangeRequest.newBuilder().setOrder(order).build(), call);
         turns.turn();
         return call;
     }
