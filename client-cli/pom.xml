@@ -17,6 +17,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-proto</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-etcd-proto</artifactId>
+    </dependency>
     <!-- Programs that depend on this artifact for the Java client or the checkers get them so. -->
     <dependency>
       <groupId>io.quorate</groupId>

@@ -1,6 +1,6 @@
 package io.quorate.cli.move.source;
 
-import com.google.protobuf.Empty;
+import com.google.protobuf.ByteString;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -13,13 +13,20 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.client.Bytes;
 import io.quorate.client.HostPort;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Tls;
+import io.quorate.etcd.AuthGrpc;
+import io.quorate.etcd.Etcd.AuthenticateRequest;
+import io.quorate.etcd.Etcd.LeaseTimeToLiveRequest;
+import io.quorate.etcd.Etcd.RangeRequest;
+import io.quorate.etcd.Etcd.RangeResponse;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.LeaseGrpc;
+import io.quorate.etcd.Mvcc;
 
 import java.time.Duration;
 import java.util.List;
@@ -35,33 +42,10 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
     private static final int RESPONSE_BYTES_MAX = 32 << 20;
 
     /** etcd's key {@code \0}: as a range's start it means the first key, and as its end no end. */
-    private static final Bytes UNBOUNDED = Bytes.wrap(new byte[1]);
-
-    // The numbers of the fields in etcd's rpc.proto and kv.proto.
-    private static final int RANGE_KEY = 1;
-    private static final int RANGE_END = 2;
-    private static final int RANGE_LIMIT = 3;
-    private static final int RANGE_REVISION = 4;
-    private static final int RANGE_KEYS_ONLY = 8;
-    private static final int RESPONSE_HEADER = 1;
-    private static final int RESPONSE_KVS = 2;
-    private static final int RESPONSE_MORE = 3;
-    private static final int HEADER_CLUSTER = 1;
-    private static final int HEADER_REVISION = 3;
-    private static final int KV_KEY = 1;
-    private static final int KV_VALUE = 5;
-    private static final int KV_LEASE = 6;
-    private static final int LEASE_ID = 1;
-    private static final int LEASE_SECONDS_LEFT = 3;
-    private static final int AUTHENTICATE_NAME = 1;
-    private static final int AUTHENTICATE_PASSWORD = 2;
-    private static final int AUTHENTICATE_TOKEN = 2;
+    private static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[1]);
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** A page of keys (without their revisions), with the cluster's id and latest revision. */
-    record Page(long cluster, long latestRevision, List<KeyValue> kvs, boolean more) {}
 
     private final ManagedChannel channel;
     private final Duration timeout;
@@ -82,100 +66,80 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
                         .build();
     }
 
-    /** Reads the beginning of a range. An empty start or end is no bound. */
-    Page range(Bytes start, Bytes end, int keys, long revision) {
-        return range(
-                EtcdMessage.EMPTY
-                        .with(RANGE_KEY, start.isEmpty() ? UNBOUNDED : start)
-                        .with(RANGE_END, end.isEmpty() ? UNBOUNDED : end)
-                        .with(RANGE_LIMIT, keys)
-                        .with(RANGE_REVISION, revision));
+    /** Reads the first {@code keys} keys of a range. An empty start or end means no bound. */
+    RangeResponse range(Bytes start, Bytes end, int keys, long revision) {
+        var range = RangeRequest.newBuilder().setKey(bound(start)).setRangeEnd(bound(end));
+        return call(KVGrpc.getRangeMethod(), range.setLimit(keys).setRevision(revision).build());
     }
 
-    /** Fetches the cluster's id and latest revision, by reading a key that need not exist. */
-    Page now(Bytes key) {
-        return readKey(key.isEmpty() ? UNBOUNDED : key);
+    /** Reads a key without its value. The header has the cluster's id and latest revision. */
+    RangeResponse readKey(Bytes key) {
+        var request = RangeRequest.newBuilder().setKey(bound(key)).setKeysOnly(true);
+        return call(KVGrpc.getRangeMethod(), request.build());
+    }
+
+    private static ByteString bound(Bytes key) {
+        return key.isEmpty() ? UNBOUNDED : ByteString.copyFrom(key.toArray());
+    }
+
+    /** The keys of a response with their values and leases, but without their revisions. */
+    static List<KeyValue> kvs(RangeResponse response) {
+        return response.getKvsList().stream().map(EtcdClient::keyValue).toList();
+    }
+
+    private static KeyValue keyValue(Mvcc.KeyValue kv) {
+        Bytes key = Bytes.wrap(kv.getKey().toByteArray());
+        return new KeyValue(key, Bytes.wrap(kv.getValue().toByteArray()), 0, 0, 0, kv.getLease());
     }
 
     @Override
     public Optional<KeyValue> latest(Bytes key) {
-        return readKey(key).kvs().stream().findFirst();
+        return kvs(readKey(key)).stream().findFirst();
     }
 
-    /**
-     * The lease's remaining time. etcd rounds it down, so this adds a second: no lease may end
-     * early.
-     */
+    /** Adds a second to the TTL that etcd reports: etcd rounds down, and no lease may end early. */
     @Override
     public Optional<KeyTtl> ofLease(long lease) {
-        var request = EtcdMessage.EMPTY.with(LEASE_ID, lease);
-        long seconds = call("Lease/LeaseTimeToLive", request).number(LEASE_SECONDS_LEFT);
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        long seconds = call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getTTL();
         if (seconds < 0) return Optional.empty();
         return Optional.of(
                 new KeyTtl.Left(TimeUnit.SECONDS.toMillis(seconds + 1), Long.toString(lease)));
     }
 
-    private Page readKey(Bytes key) {
-        return range(EtcdMessage.EMPTY.with(RANGE_KEY, key).with(RANGE_KEYS_ONLY, 1));
-    }
-
-    private Page range(EtcdMessage request) {
-        EtcdMessage response = call("KV/Range", request);
-        EtcdMessage header = response.message(RESPONSE_HEADER);
-        return new Page(
-                header.number(HEADER_CLUSTER),
-                header.number(HEADER_REVISION),
-                response.messages(RESPONSE_KVS).stream().map(EtcdClient::keyValue).toList(),
-                response.number(RESPONSE_MORE) != 0);
-    }
-
-    private static KeyValue keyValue(EtcdMessage kv) {
-        return new KeyValue(kv.bytes(KV_KEY), kv.bytes(KV_VALUE), 0, 0, 0, kv.number(KV_LEASE));
-    }
-
-    /** Calls etcd. If the token has expired, signs in again and retries once. */
-    private EtcdMessage call(String name, EtcdMessage request) {
-        if (user.isEmpty()) return send(channel, name, request);
+    /** Calls etcd. If the auth token has expired, signs in again and retries once. */
+    private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+        if (user.isEmpty()) return send(channel, method, request);
         String first = token(Optional.empty());
         try {
-            return send(with(first), name, request);
+            return send(withToken(first), method, request);
         } catch (StatusRuntimeException failed) {
             if (failed.getStatus().getCode() != Status.Code.UNAUTHENTICATED) throw failed;
-            return send(with(token(Optional.of(first))), name, request);
+            return send(withToken(token(Optional.of(first))), method, request);
         }
     }
 
     /** The auth token. Concurrent calls share one sign-in, which costs etcd a password hash. */
     private synchronized String token(Optional<String> refused) {
         if (token.isEmpty() || token.equals(refused)) {
-            var request =
-                    EtcdMessage.EMPTY
-                            .with(AUTHENTICATE_NAME, Bytes.utf8(user.orElseThrow().name()))
-                            .with(AUTHENTICATE_PASSWORD, Bytes.utf8(user.orElseThrow().password()));
-            Bytes given = send(channel, "Auth/Authenticate", request).bytes(AUTHENTICATE_TOKEN);
-            token = Optional.of(given.text().orElse(""));
+            var request = AuthenticateRequest.newBuilder().setName(user.orElseThrow().name());
+            request.setPassword(user.orElseThrow().password());
+            var response = send(channel, AuthGrpc.getAuthenticateMethod(), request.build());
+            token = Optional.of(response.getToken());
         }
         return token.orElseThrow();
     }
 
-    private Channel with(String its) {
+    private Channel withToken(String its) {
         var headers = new Metadata();
         headers.put(TOKEN, its);
         return ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    private EtcdMessage send(Channel over, String name, EtcdMessage request) {
-        var anyMessage = ProtoUtils.marshaller(Empty.getDefaultInstance());
-        var method =
-                MethodDescriptor.newBuilder(anyMessage, anyMessage)
-                        .setType(MethodDescriptor.MethodType.UNARY)
-                        .setFullMethodName("etcdserverpb." + name)
-                        .build();
+    private <Q, A> A send(Channel over, MethodDescriptor<Q, A> method, Q request) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(timeout);
-        var sent = Empty.newBuilder().setUnknownFields(request.fields()).build();
-        return new EtcdMessage(
-                ClientCalls.blockingUnaryCall(over, method, options, sent).getUnknownFields());
+        return ClientCalls.blockingUnaryCall(over, method, options, request);
     }
 
     @Override

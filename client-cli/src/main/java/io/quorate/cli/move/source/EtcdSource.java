@@ -2,8 +2,10 @@ package io.quorate.cli.move.source;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.client.Bytes;
 import io.quorate.client.HostPort;
+import io.quorate.etcd.Etcd.RangeResponse;
 import io.quorate.wire.HandshakeErrors;
 
 import java.io.IOException;
@@ -23,7 +25,7 @@ public final class EtcdSource implements Source {
 
     private static final int PAGE_KEYS_FIRST = 16;
 
-    /** The most keys in a page. It is high since etcd scans the rest of the range for each page. */
+    /** The most keys in a page. Large pages save time: etcd scans the whole range for each one. */
     private static final int PAGE_KEYS_MAX = 8_192;
 
     private final HostPort address;
@@ -32,7 +34,7 @@ public final class EtcdSource implements Source {
     private int pageKeys = PAGE_KEYS_FIRST;
 
     /**
-     * Connects at the first request.
+     * Creates the source. It connects to etcd only with its first request.
      *
      * @param prefix the prefix of the keys to copy; etcd's user may not be allowed to read others
      * @param timeout the timeout of each request
@@ -46,11 +48,9 @@ public final class EtcdSource implements Source {
     @Override
     public Checked check(BooleanSupplier isInterrupted) {
         try {
-            EtcdClient.Page now = etcd.now(readableKey);
-            return new Checked(
-                    "etcd " + Long.toHexString(now.cluster()),
-                    now.latestRevision(),
-                    now.latestRevision());
+            var now = etcd.readKey(readableKey).getHeader();
+            String identity = "etcd " + Long.toHexString(now.getClusterId());
+            return new Checked(identity, now.getRevision(), now.getRevision());
         } catch (StatusRuntimeException failed) {
             throw stopped(failed.getStatus());
         }
@@ -61,24 +61,23 @@ public final class EtcdSource implements Source {
         try {
             Bytes start = after.entries() == 0 ? prefix : successor(after.lastKey());
             while (true) {
-                EtcdClient.Page page = page(start, prefix.prefixEnd(), after.revision());
-                etcd.attach(page.kvs(), sink);
-                if (!page.more()) return warnings(after.revision());
-                start = successor(page.kvs().getLast().key());
+                RangeResponse page = page(start, prefix.prefixEnd(), after.revision());
+                var kvs = EtcdClient.kvs(page);
+                etcd.attach(kvs, sink);
+                if (!page.getMore()) return warnings(after.revision());
+                start = successor(kvs.getLast().key());
             }
         } catch (StatusRuntimeException failed) {
             throw stopped(failed.getStatus());
         }
     }
 
-    private EtcdClient.Page page(Bytes start, Bytes end, long revision) {
+    private RangeResponse page(Bytes start, Bytes end, long revision) {
         while (true) {
             try {
-                EtcdClient.Page page = etcd.range(start, end, pageKeys, revision);
-                long bytes =
-                        page.kvs().stream()
-                                .mapToLong(kv -> kv.key().size() + kv.value().size())
-                                .sum();
+                RangeResponse page = etcd.range(start, end, pageKeys, revision);
+                long bytes = 0;
+                for (var kv : page.getKvsList()) bytes += kv.getKey().size() + kv.getValue().size();
                 long fitting = pageKeys * PAGE_BYTES_AIM / Math.max(1, bytes);
                 pageKeys = Math.clamp(fitting, 1, Math.min(2 * pageKeys, PAGE_KEYS_MAX));
                 return page;
@@ -91,13 +90,10 @@ public final class EtcdSource implements Source {
     }
 
     private List<String> warnings(long copied) {
-        long latest = etcd.now(readableKey).latestRevision();
+        long latest = etcd.readKey(readableKey).getHeader().getRevision();
         if (latest == copied) return List.of();
-        return List.of(
-                "etcd has changed meanwhile: kvctl read revision "
-                        + copied
-                        + ", and etcd is at "
-                        + latest);
+        String warning = "etcd has changed meanwhile: kvctl read revision %s, and etcd is at %s";
+        return List.of(warning.formatted(copied, latest));
     }
 
     private static Bytes successor(Bytes key) {
@@ -114,19 +110,18 @@ public final class EtcdSource implements Source {
         return switch (status.getCode()) {
             case UNAVAILABLE ->
                     new MoveException(
-                            MoveException.Why.ETCD_UNREACHABLE,
+                            Why.ETCD_UNREACHABLE,
                             failed + "check the address, --etcd-cacert and --etcd-cert");
             case DEADLINE_EXCEEDED ->
                     new MoveException(
-                            MoveException.Why.ETCD_UNREACHABLE,
-                            failed + "allow more time with --timeout");
+                            Why.ETCD_UNREACHABLE, failed + "allow more time with --timeout");
             case OUT_OF_RANGE ->
                     new MoveException(
-                            MoveException.Why.CANNOT_RESUME,
+                            Why.CANNOT_RESUME,
                             failed + "delete the checkpoint, if there is one, and begin again");
             default ->
                     new MoveException(
-                            MoveException.Why.ETCD_REFUSED,
+                            Why.ETCD_REFUSED,
                             failed + "check the address, --etcd-user and its rights");
         };
     }
