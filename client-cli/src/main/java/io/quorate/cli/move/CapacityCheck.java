@@ -3,6 +3,7 @@ package io.quorate.cli.move;
 import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Keyspace;
@@ -22,18 +23,20 @@ import java.util.Set;
  */
 final class CapacityCheck {
 
-    /** The most leases that a group holds. A key with its own time to live uses one. */
+    /** The most leases that a consensus group allows. Each key with its own TTL uses one. */
     static final int LEASES_MAX = 100_000;
 
+    private final ImportPolicy policy;
     private final Keyspace keyspace;
     private final Map<Bytes, Integer> sizes = new HashMap<>();
     private final Set<Bytes> ownLeases = new HashSet<>();
     private final Set<String> sharedLeases = new HashSet<>();
     private long bytes;
 
-    /** Begins with the keys that the keyspace holds. */
-    CapacityCheck(Keyspace keyspace, Kv store) {
-        this.keyspace = keyspace;
+    /** Reads the sizes of the existing keys, if the keyspace limits its keys or bytes. */
+    CapacityCheck(ImportPolicy policy, Kv store) {
+        this.policy = policy;
+        this.keyspace = policy.keyspace();
         if (keyspace.keysMax() == 0 && keyspace.bytesMax() == 0) return;
         try (RangePages pages = store.pages(RangeQuery.prefix(Bytes.EMPTY))) {
             while (pages.hasNext()) {
@@ -44,15 +47,16 @@ final class CapacityCheck {
         }
     }
 
-    /** Whether the keys could pass a limit if none of them replaced another. */
+    /** Whether the keyspace would exceed a limit if no imported key replaced an existing one. */
     static boolean isNeeded(Keyspace keyspace, ImportStats stats, long expiringKeys) {
         return exceeds(keyspace.keys() + stats.count(KeyOutcome.STORED), keyspace.keysMax())
                 || exceeds(keyspace.bytes() + stats.bytes(), keyspace.bytesMax())
                 || (expiringKeys > LEASES_MAX && keyspace.ring().isEmpty());
     }
 
-    /** Counts a key that the import would store, and throws if the import would hit a limit. */
+    /** Counts a key if the import would store it, and throws if that would exceed a limit. */
     void add(Entry entry) {
+        if (policy.of(entry) != KeyOutcome.STORED) return;
         int keysBefore = sizes.size();
         long bytesBefore = bytes;
         put(entry.key(), entry.bytes());
@@ -67,11 +71,10 @@ final class CapacityCheck {
         if (!entry.ttl().lease().isEmpty()) sharedLeases.add(entry.ttl().lease());
         else if (!(entry.ttl() instanceof KeyTtl.Endless)) ownLeases.add(entry.key());
         if (ownLeases.size() + sharedLeases.size() > LEASES_MAX) {
+            String why =
+                    "a group holds %s leases, and each key with its own time to live takes one";
             throw new MoveException(
-                    MoveException.Why.TOO_MANY_LEASES,
-                    "the import would stop: a group holds "
-                            + LEASES_MAX
-                            + " leases, and each key with its own time to live takes one");
+                    Why.TOO_MANY_LEASES, "the import would stop: " + why.formatted(LEASES_MAX));
         }
     }
 
@@ -85,10 +88,7 @@ final class CapacityCheck {
     }
 
     private static MoveException full(String limit) {
-        return new MoveException(
-                MoveException.Why.KEYSPACE_FULL,
-                "the import would stop at the keyspace's limit "
-                        + limit
-                        + ", which 'kvctl keyspace alter' raises");
+        String why = "the import would stop at the keyspace's limit " + limit;
+        return new MoveException(Why.KEYSPACE_FULL, why + ", which 'kvctl keyspace alter' raises");
     }
 }

@@ -28,11 +28,10 @@ final class ClusterTtlLookup implements TtlLookup {
     public Optional<KeyTtl> ofLease(long lease) {
         try {
             long millis = Math.max(1, client.leases().timeToLive(lease).left().toMillis());
-            return Optional.of(
-                    new KeyTtl.Left(
-                            millis, lease < Limits.OWN_LEASE_MIN ? Long.toString(lease) : ""));
+            String shared = lease < Limits.OWN_LEASE_MIN ? Long.toString(lease) : "";
+            return Optional.of(new KeyTtl.Left(millis, shared));
         } catch (KvException why) {
-            // To a user without the right lease, every lease is hidden.
+            // A user without the permission "lease" cannot see any lease.
             if (why.reason() == Reason.LEASE_NOT_FOUND || why.reason() == Reason.PERMISSION_DENIED)
                 return Optional.empty();
             throw why;

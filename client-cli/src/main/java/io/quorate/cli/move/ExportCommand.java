@@ -113,17 +113,12 @@ public final class ExportCommand extends MoveCommand {
 
     private String summary(Export export) {
         if (wantsJson()) {
-            var json =
-                    new Json()
-                            .object()
-                            .field("keys", export.keys())
-                            .field("revision", export.revision());
+            var json = new Json().object().field("keys", export.keys());
+            json.field("revision", export.revision());
             return rate(json, export.progress()).end().toString();
         }
-        if (export.isOfRing())
-            return "exported " + keys(export.keys()) + " " + rate(export.progress());
-        return "exported %s of revision %s %s"
-                .formatted(keys(export.keys()), export.revision(), rate(export.progress()));
+        String revision = export.isOfRing() ? "" : " of revision " + export.revision();
+        return "exported " + keys(export.keys()) + revision + " " + rate(export.progress());
     }
 
     private String state(Exception failure) {

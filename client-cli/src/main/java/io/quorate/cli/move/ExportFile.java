@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.quorate.cli.base.Directories;
 import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,14 +22,14 @@ import java.util.Set;
  * The file of an export. It is named FILE.part until it is complete and fsynced. A file lock keeps
  * a second export from writing to it.
  */
-public final class ExportFile implements Closeable {
+final class ExportFile implements Closeable {
 
     private final Path file;
     private final Path part;
     private final FileChannel channel;
 
     /** Opens FILE.part, or creates it so that only its owner can read it. */
-    public ExportFile(Path file) throws IOException {
+    ExportFile(Path file) throws IOException {
         this.file = file;
         this.part = partOf(file);
         checkNameIsFree();
@@ -37,8 +38,7 @@ public final class ExportFile implements Closeable {
         channel = FileChannel.open(part, Set.of(CREATE, READ, WRITE, NOFOLLOW_LINKS), mine);
         try {
             if (channel.tryLock() == null) {
-                throw new MoveException(
-                        MoveException.Why.FILE_EXISTS, "another export is writing " + part);
+                throw new MoveException(Why.FILE_EXISTS, "another export is writing " + part);
             }
             // Check again: the previous lock holder may have renamed the open file to its final
             // name.
@@ -49,15 +49,15 @@ public final class ExportFile implements Closeable {
         }
     }
 
-    public static Path partOf(Path file) {
+    static Path partOf(Path file) {
         return Path.of(file + ".part");
     }
 
     /** Writes an export from its beginning. */
-    public void write(Export export) throws IOException {
+    void write(Export export) throws IOException {
         if (channel.size() > 0) {
             throw new MoveException(
-                    MoveException.Why.FILE_EXISTS,
+                    Why.FILE_EXISTS,
                     part + " exists already: continue it with --resume, or delete it");
         }
         export.write(Channels.newOutputStream(channel));
@@ -65,7 +65,7 @@ public final class ExportFile implements Closeable {
     }
 
     /** Continues an interrupted export after its last complete key. */
-    public void resume(Export export) throws IOException {
+    void resume(Export export) throws IOException {
         if (channel.size() == 0) {
             write(export);
             return;
@@ -73,7 +73,7 @@ public final class ExportFile implements Closeable {
         var done = PartialExport.read(Channels.newInputStream(channel));
         if (done.isEmpty() || !export.canContinue(done.get().head())) {
             throw new MoveException(
-                    MoveException.Why.CANNOT_RESUME,
+                    Why.CANNOT_RESUME,
                     part + " is not an export of this cluster, keyspace, prefix and revision");
         }
         channel.truncate(done.get().bytes()).position(done.get().bytes());
@@ -90,8 +90,7 @@ public final class ExportFile implements Closeable {
 
     private void checkNameIsFree() {
         if (!Files.exists(file, NOFOLLOW_LINKS)) return;
-        throw new MoveException(
-                MoveException.Why.FILE_EXISTS, "the file " + file + " exists already");
+        throw new MoveException(Why.FILE_EXISTS, "the file " + file + " exists already");
     }
 
     @Override

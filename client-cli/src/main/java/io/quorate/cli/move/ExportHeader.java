@@ -6,7 +6,7 @@ import io.quorate.cli.move.source.ExportMarkers;
 import io.quorate.cli.move.source.JsonFields;
 import io.quorate.client.Bytes;
 
-/** What an export holds, as its first line says. */
+/** The first line of an export: which cluster, keyspace, prefix and revision it is from. */
 record ExportHeader(String cluster, String keyspace, long keyspaceId, Bytes prefix, long revision) {
 
     static ExportHeader of(JsonFields line) throws JsonParseException {

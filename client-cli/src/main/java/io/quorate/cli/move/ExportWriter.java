@@ -70,7 +70,7 @@ final class ExportWriter {
         json.writeRaw('\n');
     }
 
-    /** Flushes the output. Do not call it after a failed write: it would repeat the same bytes. */
+    /** Flushes the output. After a failed write it must not be called: it would repeat bytes. */
     void flush() throws IOException {
         json.flush();
     }

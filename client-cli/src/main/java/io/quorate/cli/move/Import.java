@@ -26,14 +26,13 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** One run of an import. Other threads may only ask for its {@link #progress}. */
-public final class Import {
+/** One run of {@code kvctl import}. Other threads may only call {@link #progress}. */
+final class Import {
 
-    /**
-     * How often to save the checkpoint. After a kill, the next run repeats about this much work.
-     */
+    /** How often to save the checkpoint. A killed import repeats about this much work. */
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The highest revision to which a cluster lets its revision counter be advanced. */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     private final ImportPolicy policy;
@@ -53,7 +52,7 @@ public final class Import {
      *
      * @param refused is called for each key that the keyspace cannot take
      */
-    public Import(
+    Import(
             ImportPolicy policy,
             Bytes prefix,
             BiConsumer<Bytes, KeyOutcome> refused,
@@ -64,38 +63,29 @@ public final class Import {
         this.isInterrupted = isInterrupted;
     }
 
-    public ImportStats stats() {
+    ImportStats stats() {
         return stats;
     }
 
-    /** After a failure: whether more keys may be stored than its stats say. */
-    public boolean mayHaveStoredMore() {
+    /** Whether a failed import may have stored more keys than {@link #stats} counts. */
+    boolean mayHaveStoredMore() {
         return batcher.filter(ImportBatcher::mayBePartlyStored).isPresent();
     }
 
-    /** How many entries this run has dealt with. */
-    public long progress() {
+    /** How many keys this run has stored, skipped or refused. */
+    long progress() {
         return progress.get();
     }
 
-    /**
-     * A dry run: checks every key and stores none. It stops as the real run would. Returns
-     * warnings.
-     */
-    public List<String> dryRun(Source source, KvClient client) throws IOException {
+    /** Checks every key and stores none. Throws where a real run would fail. Returns warnings. */
+    List<String> dryRun(Source source, KvClient client) throws IOException {
         Keyspace keyspace = policy.keyspace();
         revision = source.check(isInterrupted).revision();
-
         Source.Position start = stats.position(revision);
         List<String> warnings = read(source, start, entry -> settle(entry, policy.of(entry)));
         if (CapacityCheck.isNeeded(keyspace, stats, expiringKeys)) {
-            var capacity = new CapacityCheck(keyspace, client);
-            read(
-                    source,
-                    start,
-                    entry -> {
-                        if (policy.of(entry) == KeyOutcome.STORED) capacity.add(entry);
-                    });
+            var capacity = new CapacityCheck(policy, client);
+            read(source, start, capacity::add);
         }
         return warnings;
     }
@@ -106,7 +96,7 @@ public final class Import {
      * @param target the header of a response about the target keyspace
      * @param file the checkpoint, which is deleted when the import is complete
      */
-    public List<String> run(Source source, KvClient client, Header target, Optional<Path> file)
+    List<String> run(Source source, KvClient client, Header target, Optional<Path> file)
             throws IOException {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();

@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Stores entries in batches, one after the other. So the last value of a key wins, except in a set,
- * and the finished entries are always a prefix of the source. A batch is a transaction, except in a
- * quorum keyspace.
+ * Stores imported keys in batches, one batch at a time. So a repeated key ends with its last value
+ * (a set with all its elements), and an import can resume after the last finished batch. A batch is
+ * one transaction, except in a quorum keyspace.
  */
 final class ImportBatcher {
 
@@ -73,9 +73,7 @@ final class ImportBatcher {
         waitingBytes += entry.bytes();
     }
 
-    /**
-     * Records an entry that an earlier run has processed, so that its set is not replaced again.
-     */
+    /** Notes a key that an earlier run stored, so that later elements are added to its set. */
     void skip(Entry entry) {
         if (policy.of(entry) == KeyOutcome.STORED) begunSets.add(entry.key());
     }
@@ -88,14 +86,12 @@ final class ImportBatcher {
         waitingBytes = 0;
     }
 
-    /** Whether a part of a batch that has failed may be stored. */
+    /** Whether a failed batch may be partly stored, which only a quorum keyspace allows. */
     boolean mayBePartlyStored() {
         return ring.filter(RingWrites::mayHaveWritten).isPresent();
     }
 
-    /**
-     * Stores the batch in a quorum keyspace. That has no leases, so each value gets its own TTL.
-     */
+    /** Stores the batch in a quorum keyspace, which has no leases: each value gets its own TTL. */
     private void storeInRing(RingWrites writes) {
         Map<Bytes, List<RingWrites.Value>> replaced = new LinkedHashMap<>();
         Map<Bytes, List<RingWrites.Value>> added = new LinkedHashMap<>();
@@ -117,9 +113,7 @@ final class ImportBatcher {
                 .toList();
     }
 
-    /**
-     * Stores a batch. Splits it in two if it replaces too many bytes, or if a lease has expired.
-     */
+    /** Stores a batch. Halves it if it replaces too many bytes, or if one of its leases expired. */
     private void store(List<Entry> batch) {
         try {
             put(batch.stream().filter(entry -> outcome(entry) == KeyOutcome.STORED).toList());

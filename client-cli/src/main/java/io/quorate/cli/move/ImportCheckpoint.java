@@ -1,17 +1,16 @@
 package io.quorate.cli.move;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.quorate.cli.move.source.JsonFields;
 import io.quorate.cli.move.source.JsonInput;
 import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
+import io.quorate.cli.output.Json;
 import io.quorate.client.Bytes;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +20,12 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The file that records an import's progress. It may lag behind the cluster, but is never ahead.
+ * The file that records an import's progress. The cluster may have more keys than the file counts,
+ * but never fewer.
  *
  * @param task names the source, the target and the options; another task cannot use the file
- * @param epoch the cluster's epoch now. A new epoch may lack writes that an earlier run counted
+ * @param epoch the cluster's epoch, which a disaster recovery raises. Such a recovery may lose keys
+ *     that an earlier run counted
  */
 record ImportCheckpoint(Path file, String task, long epoch) {
 
@@ -62,15 +63,9 @@ record ImportCheckpoint(Path file, String task, long epoch) {
         Path directory = file.toAbsolutePath().getParent();
         Path draft = Files.createTempFile(directory, file.getFileName() + ".", ".part");
         try {
-            try (OutputStream out = Files.newOutputStream(draft, StandardOpenOption.DSYNC);
-                    JsonGenerator json = new JsonFactory().createGenerator(out)) {
-                json.writeStartObject();
-                json.writeStringField("import", task);
-                json.writeNumberField("epoch", epoch);
-                json.writeNumberField("revision", revision);
-                stats.write(json);
-                json.writeEndObject();
-            }
+            var json = new Json().object().field("import", task);
+            stats.write(json.field("epoch", epoch).field("revision", revision));
+            Files.writeString(draft, json.end().toString(), StandardOpenOption.DSYNC);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(draft);
@@ -78,6 +73,6 @@ record ImportCheckpoint(Path file, String task, long epoch) {
     }
 
     private MoveException invalid(String problem) {
-        return new MoveException(MoveException.Why.CANNOT_RESUME, file + " " + problem);
+        return new MoveException(Why.CANNOT_RESUME, file + " " + problem);
     }
 }

@@ -1,10 +1,15 @@
 package io.quorate.cli.move;
 
 import io.quorate.cli.base.DurationConverter;
-import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.move.source.DumpFile;
+import io.quorate.cli.move.source.DumpFormat;
+import io.quorate.cli.move.source.EtcdAccess;
+import io.quorate.cli.move.source.EtcdSource;
 import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.cli.move.source.Source;
 import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.cli.output.Streams;
@@ -19,6 +24,7 @@ import io.quorate.client.core.Outcome;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +32,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 @Command(
         name = "import",
@@ -55,7 +60,24 @@ public final class ImportCommand extends MoveCommand {
     /** How many bytes of a refused key to print. The key may have megabytes. */
     private static final int KEY_BYTES_SHOWN = 256;
 
-    @Mixin private ImportOptions from;
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description =
+                    "The dump: JSON, or CSV or TSV with the columns key and value. In UTF-8 or"
+                            + " UTF-16, also in gzip. Default: standard input")
+    private Optional<Path> file;
+
+    @Option(
+            names = "--format",
+            paramLabel = "NAME",
+            defaultValue = "auto",
+            description =
+                    "Who wrote the dump: ${COMPLETION-CANDIDATES}. The default, auto, recognizes"
+                            + " all but Redis, and tables without a header.")
+    private DumpFormat format;
+
+    @Mixin private EtcdOptions etcdOptions;
 
     @Option(names = "--dry-run", description = "Read and check all keys, but store none.")
     private boolean isDry;
@@ -78,13 +100,13 @@ public final class ImportCommand extends MoveCommand {
     private Optional<Duration> fallbackTtl;
 
     @Override
-    public Set<SharedOption> uses() {
-        return SharedOption.ofRequests(SharedOption.KEYSPACE);
-    }
-
-    @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        from.check(this, streams);
+        Optional<EtcdAccess> etcd = etcdOptions.access(this);
+        boolean hasNoSource = file.isEmpty() && etcd.isEmpty() && streams.inIsTerminal();
+        if (hasNoSource || (file.isPresent() && etcd.isPresent())) {
+            throw usageError("give either FILE or --from-etcd HOST:PORT");
+        }
+        if (etcd.isPresent()) rejectOptions("with --from-etcd", "--format");
         if (isDry) rejectOptions("with --dry-run", "--checkpoint");
         Duration ttl = fallbackTtl.orElse(ImportPolicy.TTL_MIN);
         if (ttl.compareTo(ImportPolicy.TTL_MIN) < 0 || ttl.compareTo(ImportPolicy.TTL_MAX) > 0) {
@@ -98,23 +120,30 @@ public final class ImportCommand extends MoveCommand {
                         (key, why) -> printToStderr(streams, refusal(key, why)),
                         this::wasInterrupted);
         List<String> warnings;
-        try (Source source = from.open(streams, prefix(), globals().timeout());
+        try (Source source = open(etcd, streams);
                 var _ = ProgressLine.show(streams, "import", run::progress)) {
-
             warnings =
                     isDry
                             ? run.dryRun(source, client)
                             : run.run(source, client, target.header(), checkpoint);
         } catch (KvException | MoveException | IOException failure) {
-            return stopped(
-                    streams,
-                    failure,
-                    isDry ? 0 : run.stats().count(KeyOutcome.STORED),
-                    run.mayHaveStoredMore());
+            long stored = isDry ? 0 : run.stats().count(KeyOutcome.STORED);
+            return stopped(streams, failure, stored, run.mayHaveStoredMore());
         }
         if (wantsJson()) streams.line(json(run, warnings));
         else report(streams, run, warnings);
         return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private Source open(Optional<EtcdAccess> etcd, Streams streams) throws IOException {
+        if (etcd.isPresent()) return new EtcdSource(etcd.get(), prefix(), globals().timeout());
+        Path temporary = streams.temporaryDirectory();
+        Path path = file.orElse(STANDARD_STREAM);
+        if (path.equals(STANDARD_STREAM)) {
+            return DumpFile.copyOf("standard input", streams.in(), format, temporary);
+        }
+        FileErrors.checkIsNoDirectory(path);
+        return DumpFile.of(path, format, temporary);
     }
 
     private int stopped(Streams streams, Exception failure, long stored, boolean mayBeMore) {
@@ -124,8 +153,8 @@ public final class ImportCommand extends MoveCommand {
         String state = "kvctl has stored " + (isUnknown ? "at least " : "") + keys(stored);
         boolean isFinal =
                 failure instanceof MoveException why
-                        && why.why() != MoveException.Why.CANCELLED
-                        && why.why() != MoveException.Why.ETCD_UNREACHABLE;
+                        && why.why() != Why.CANCELLED
+                        && why.why() != Why.ETCD_UNREACHABLE;
         String next =
                 checkpoint.isPresent()
                         ? ". Run the command again for the rest"
@@ -135,18 +164,12 @@ public final class ImportCommand extends MoveCommand {
 
     private String refusal(Bytes key, KeyOutcome why) {
         if (wantsJson()) {
-            return new Json()
-                    .object()
-                    .field("refused", why.name())
-                    .field("key", key)
-                    .end()
-                    .toString();
+            var json = new Json().object().field("refused", why.name());
+            return json.field("key", key).end().toString();
         }
-        String shown =
-                key.size() <= KEY_BYTES_SHOWN
-                        ? Text.escaped(key)
-                        : Text.escaped(Bytes.wrap(Arrays.copyOf(key.toArray(), KEY_BYTES_SHOWN)))
-                                + "...";
+        Bytes start =
+                Bytes.wrap(Arrays.copyOf(key.toArray(), Math.min(key.size(), KEY_BYTES_SHOWN)));
+        String shown = Text.escaped(start) + (start.size() < key.size() ? "..." : "");
         return "kvctl import: refused '" + shown + "': " + why.description() + ".";
     }
 
@@ -171,8 +194,7 @@ public final class ImportCommand extends MoveCommand {
         json.field("keys", stats.count(KeyOutcome.STORED)).field("bytes", stats.bytes());
         json.field("expired", stats.count(KeyOutcome.EXPIRED)).object("refused");
         stats.refusals().forEach(outcome -> json.field(outcome.name(), stats.count(outcome)));
-        json.end().list("warnings");
-        warnings.forEach(json::value);
-        return rate(json.endList(), run.progress()).end().toString();
+        json.end().field("warnings", warnings);
+        return rate(json, run.progress()).end().toString();
     }
 }

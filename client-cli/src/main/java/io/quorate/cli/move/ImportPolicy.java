@@ -5,50 +5,50 @@ import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.client.Keyspace;
 import io.quorate.client.Limits;
-import io.quorate.client.QuorumSettings;
+import io.quorate.client.QuorumSettings.Conflict;
 import io.quorate.client.Ring;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which keys a keyspace can take, and for how long.
+ * Decides which imported keys a keyspace accepts, and which time to live (TTL) each gets.
  *
- * @param fallbackTtl for keys whose own time to live is unknown or too long
+ * @param fallbackTtl the TTL for keys whose own is unknown or too long
  */
-public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
+record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
 
     private static final int ELEMENT_BYTES_MAX = 1 << 20;
 
     /** The byte limit for a key's values in a quorum keyspace, divided among its replicas. */
     private static final int SIBLING_BYTES_MAX = 6 << 20;
 
-    /** The shortest time to live that a cluster takes. */
-    public static final Duration TTL_MIN = Duration.ofSeconds(1);
+    /** The shortest time to live that a cluster accepts for a key. */
+    static final Duration TTL_MIN = Duration.ofSeconds(1);
 
-    /** The longest time to live that a cluster takes. */
-    public static final Duration TTL_MAX = Duration.ofDays(30);
+    /** The longest time to live that a cluster accepts for a key. */
+    static final Duration TTL_MAX = Duration.ofDays(30);
 
     boolean isOfSets() {
-        return keyspace.ring()
-                .filter(ring -> ring.conflict() == QuorumSettings.Conflict.SET)
-                .isPresent();
+        return has(Conflict.SET);
     }
 
-    /** Whether an entry is stored, or why not. Several values of a key are refused together. */
+    private boolean has(Conflict rule) {
+        return keyspace.ring().filter(ring -> ring.conflict() == rule).isPresent();
+    }
+
+    /** Whether an entry is stored, or why not. If one of its values is refused, all are. */
     KeyOutcome of(Entry entry) {
         if (entry.siblings().isEmpty()) return ofValue(entry);
         if (keyspace.ring().filter(RingWrites::takesSeveralValues).isEmpty())
             return KeyOutcome.SEVERAL_VALUES;
-        List<KeyOutcome> outcomes = entry.values().stream().map(this::ofValue).toList();
-        return outcomes.stream()
-                .filter(KeyOutcome::isRefusal)
-                .findFirst()
-                .orElse(
-                        outcomes.contains(KeyOutcome.STORED)
-                                ? KeyOutcome.STORED
-                                : KeyOutcome.EXPIRED);
+        KeyOutcome outcome = KeyOutcome.EXPIRED;
+        for (Entry value : entry.values()) {
+            KeyOutcome its = ofValue(value);
+            if (its.isRefusal()) return its;
+            if (its == KeyOutcome.STORED) outcome = its;
+        }
+        return outcome;
     }
 
     KeyOutcome ofValue(Entry entry) {
@@ -58,11 +58,7 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
             return KeyOutcome.KEY_SIZE;
         if (entry.value().isEmpty()) return KeyOutcome.NOT_A_STRING;
         if (entry.value().get().size() > valueBytesMax()) return KeyOutcome.VALUE_SIZE;
-        boolean isCounter =
-                keyspace.ring()
-                        .filter(ring -> ring.conflict() == QuorumSettings.Conflict.COUNTER)
-                        .isPresent();
-        if (isCounter
+        if (has(Conflict.COUNTER)
                 && (RingWrites.number(entry.value().get()).isEmpty()
                         || !(entry.ttl() instanceof KeyTtl.Endless)))
             return KeyOutcome.NOT_A_COUNTER;
@@ -72,7 +68,7 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
                 : KeyOutcome.TTL_TOO_LONG;
     }
 
-    /** The time to live in the cluster: zero for none, and absent if the key must be refused. */
+    /** The TTL to store a key with: zero for no expiry, and empty if the key must be refused. */
     Optional<Duration> ttl(KeyTtl keyTtl) {
         return switch (keyTtl) {
             case KeyTtl.Endless _ -> Optional.of(Duration.ZERO);
@@ -85,12 +81,8 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
 
     private long valueBytesMax() {
         long own = keyspace.valueBytesMax();
-        long ofKind =
-                isOfSets()
-                        ? ELEMENT_BYTES_MAX
-                        : Math.min(
-                                Limits.VALUE_BYTES_MAX,
-                                SIBLING_BYTES_MAX / keyspace.ring().map(Ring::copies).orElse(1));
+        int perReplica = SIBLING_BYTES_MAX / keyspace.ring().map(Ring::copies).orElse(1);
+        long ofKind = isOfSets() ? ELEMENT_BYTES_MAX : Math.min(Limits.VALUE_BYTES_MAX, perReplica);
         return own == 0 ? ofKind : Math.min(own, ofKind);
     }
 }

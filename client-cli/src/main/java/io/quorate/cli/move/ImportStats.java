@@ -1,22 +1,22 @@
 package io.quorate.cli.move;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 
 import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.JsonFields;
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.Source;
+import io.quorate.cli.output.Json;
 import io.quorate.client.Bytes;
 
-import java.io.IOException;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What became of the entries that an import has dealt with, in all its runs. */
-public final class ImportStats {
+/** Counts the keys that an import has stored, skipped or refused, across resumed runs. */
+final class ImportStats {
 
     /**
      * The checkpoint's field for the last stored key without a TTL; empty if there is none. A
@@ -37,19 +37,19 @@ public final class ImportStats {
         lastKey = entry.key();
     }
 
-    public long count(KeyOutcome outcome) {
+    long count(KeyOutcome outcome) {
         return counts.getOrDefault(outcome, 0L);
     }
 
     /** The reasons for which keys were refused. */
-    public List<KeyOutcome> refusals() {
+    List<KeyOutcome> refusals() {
         return Arrays.stream(KeyOutcome.values())
                 .filter(outcome -> outcome.isRefusal() && count(outcome) > 0)
                 .toList();
     }
 
     /** The size of the stored keys and values. */
-    public long bytes() {
+    long bytes() {
         return bytes;
     }
 
@@ -58,31 +58,23 @@ public final class ImportStats {
         return new Source.Position(revision, entries, lastKey);
     }
 
-    void write(JsonGenerator json) throws IOException {
-        for (KeyOutcome outcome : KeyOutcome.values())
-            json.writeNumberField(outcome.name(), count(outcome));
-        json.writeNumberField("bytes", bytes);
-        json.writeBinaryField("last_key", lastKey.toArray());
-        json.writeBinaryField(WITNESS, witness.toArray());
+    void write(Json json) {
+        for (KeyOutcome outcome : KeyOutcome.values()) json.field(outcome.name(), count(outcome));
+        json.field("bytes", bytes);
+        json.field("last_key", Base64.getEncoder().encodeToString(lastKey.toArray()));
+        json.field(WITNESS, Base64.getEncoder().encodeToString(witness.toArray()));
     }
 
     void restore(JsonFields saved) throws JsonParseException {
-        for (KeyOutcome outcome : KeyOutcome.values())
-            counts.put(
-                    outcome,
-                    isOfRings(outcome) && !saved.has(outcome.name())
-                            ? 0
-                            : saved.count(outcome.name()));
+        for (KeyOutcome outcome : KeyOutcome.values()) {
+            // Checkpoints of releases without quorum keyspaces lack these two counts.
+            boolean mayLack =
+                    outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
+            if (mayLack && !saved.has(outcome.name())) continue;
+            counts.put(outcome, saved.count(outcome.name()));
+        }
         bytes = saved.count("bytes");
         lastKey = saved.base64("last_key");
         witness = saved.base64(WITNESS);
-    }
-
-    /**
-     * Whether this outcome was introduced together with quorum keyspaces, so that checkpoints of
-     * older releases have no count for it.
-     */
-    private static boolean isOfRings(KeyOutcome outcome) {
-        return outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
     }
 }

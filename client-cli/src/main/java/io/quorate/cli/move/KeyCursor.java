@@ -9,52 +9,79 @@ import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** Iterates over the keys of a prefix at one revision. Resumes at another member if one fails. */
+/**
+ * Reads the keys of a prefix in order. If a request fails, the cursor resumes after the last key
+ * that it has read, perhaps at another member. It gives up when an attempt reads no new key.
+ */
 final class KeyCursor implements AutoCloseable {
 
     private final KvClient client;
     private final Bytes prefix;
-    private final ArrayDeque<KeyValue> page = new ArrayDeque<>();
+    private final ArrayDeque<KeyValue> peeked = new ArrayDeque<>();
     private RangePages pages;
-    private Bytes lastFetched = Bytes.EMPTY;
+    private Bytes lastKey;
     private boolean hasAdvanced;
 
-    KeyCursor(KvClient client, Bytes prefix, long revision) {
-        this.client =
-                client.with(client.options().withConsistency(Consistency.atRevision(revision)));
+    /** Begins after {@code lastKey}, or at the first key of the prefix if that is empty. */
+    KeyCursor(KvClient client, Bytes prefix, Bytes lastKey) {
+        this.client = client;
         this.prefix = prefix;
-        pages = this.client.pages(RangeQuery.prefix(prefix));
+        this.lastKey = lastKey;
+        requestRest();
     }
 
-    /** The next key; empty at the end. */
-    Optional<KeyValue> peek() {
-        while (page.isEmpty()) {
+    /** A view of the client that reads the keys as they were at a revision. */
+    static KvClient atRevision(KvClient client, long revision) {
+        return client.with(client.options().withConsistency(Consistency.atRevision(revision)));
+    }
+
+    private void requestRest() {
+        // Start at the last key itself: the successor of a maximum-length key is too long to
+        // request.
+        Bytes start = lastKey.isEmpty() ? prefix : lastKey;
+        pages = client.pages(RangeQuery.between(start, prefix.prefixEnd()));
+        hasAdvanced = false;
+    }
+
+    /**
+     * Reads the next page and converts it. Returns an empty list after the last key.
+     *
+     * @param convert may call the cluster too; if such a call fails, the page is read again
+     */
+    <T> List<T> nextPage(Function<List<KeyValue>, List<T>> convert) {
+        while (true) {
             try {
-                if (!pages.hasNext()) break;
-                pages.next().kvs().forEach(this::add);
+                if (!pages.hasNext()) return List.of();
+                var kvs =
+                        pages.next().kvs().stream()
+                                .filter(kv -> !kv.key().equals(lastKey))
+                                .toList();
+                if (kvs.isEmpty()) continue;
+                List<T> page = convert.apply(kvs);
+                lastKey = kvs.getLast().key();
+                hasAdvanced = true;
+                return page;
             } catch (KvException why) {
                 if (!hasAdvanced) throw why;
-                hasAdvanced = false;
                 pages.close();
-                // Resume at the last key itself: the successor of a maximum-length key is too long.
-                pages = client.pages(RangeQuery.between(lastFetched, prefix.prefixEnd()));
+                requestRest();
             }
         }
-        return Optional.ofNullable(page.peek());
     }
 
-    private void add(KeyValue kv) {
-        if (kv.key().equals(lastFetched)) return;
-        page.add(kv);
-        lastFetched = kv.key();
-        hasAdvanced = true;
+    /** The next key, without consuming it; empty at the end. */
+    Optional<KeyValue> peek() {
+        if (peeked.isEmpty()) peeked.addAll(nextPage(kvs -> kvs));
+        return Optional.ofNullable(peeked.peek());
     }
 
-    /** Takes the next key if it is this one. */
+    /** Consumes and returns the next key if it equals {@code key}; otherwise returns empty. */
     Optional<KeyValue> take(Bytes key) {
-        return peek().filter(next -> next.key().equals(key)).map(_ -> page.remove());
+        return peek().filter(next -> next.key().equals(key)).map(_ -> peeked.remove());
     }
 
     @Override

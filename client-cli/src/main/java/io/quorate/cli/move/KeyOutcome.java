@@ -3,7 +3,7 @@ package io.quorate.cli.move;
 import io.quorate.client.Limits;
 
 /** What an import does with a key. */
-public enum KeyOutcome {
+enum KeyOutcome {
     STORED("stored"),
     EXPIRED("the time to live is over"),
     KEY_SIZE("the key is empty or longer than " + Limits.KEY_BYTES_MAX + " bytes"),
@@ -20,11 +20,11 @@ public enum KeyOutcome {
         this.description = description;
     }
 
-    public String description() {
+    String description() {
         return description;
     }
 
-    public boolean isRefusal() {
+    boolean isRefusal() {
         return this != STORED && this != EXPIRED;
     }
 }

@@ -1,8 +1,9 @@
 package io.quorate.cli.move;
 
 import io.quorate.cli.base.Interruption;
-import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
@@ -20,7 +21,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /** What export, import and rewind share: which keys they move, and how they report. */
-abstract class MoveCommand extends Subcommand {
+abstract class MoveCommand extends KeyspaceScopedCommand {
 
     /** The file name that means standard input or output. */
     static final Path STANDARD_STREAM = Path.of("-");
@@ -39,11 +40,11 @@ abstract class MoveCommand extends Subcommand {
     }
 
     final String keyspace() {
-        String name = globals().environment().get("KVCTL_KEYSPACE");
+        String name = globals().keyspace();
         return name.isEmpty() ? "default" : name;
     }
 
-    /** Writes a line to standard error. On a terminal it replaces the line of the progress. */
+    /** Writes a line to standard error. On a terminal it overwrites the progress line. */
     static void printToStderr(Streams streams, String line) {
         streams.err().println((streams.errIsTerminal() ? "\r\u001b[K" : "") + line);
     }
@@ -86,16 +87,12 @@ abstract class MoveCommand extends Subcommand {
         return wasInterrupted() ? Interruption.EXIT_CODE : cause.exitCode();
     }
 
-    /** A failure, with its exit code for a command that has changed nothing. */
+    /** A failure: its name for scripts, its message, and the exit code if no key was changed. */
     private record Cause(String reason, String words, int exitCode) {
 
         static Cause of(Exception failure) {
             return switch (failure) {
-                case KvException why ->
-                        new Cause(
-                                ErrorMessages.reasonName(why.reason()),
-                                ErrorMessages.cause(why),
-                                exitCode(why));
+                case KvException why -> of(why);
                 case MoveException why ->
                         new Cause(why.why().name(), why.getMessage(), exitCode(why));
                 case IOException why ->
@@ -104,19 +101,17 @@ abstract class MoveCommand extends Subcommand {
             };
         }
 
-        /**
-         * The exit code of a failure. An unknown outcome becomes UNREACHABLE, because it comes from
-         * asking for a lease's TTL: that request goes through the log like a write, but changes
-         * nothing.
-         */
-        private static int exitCode(KvException why) {
-            return why.outcome() == Outcome.NOT_DONE
-                    ? ErrorMessages.exitCode(why)
-                    : ExitCode.UNREACHABLE;
+        private static Cause of(KvException why) {
+            // An unknown outcome counts as UNREACHABLE. It comes from a query for a lease's TTL,
+            // which goes through the log like a write but changes nothing.
+            boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
+            int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
+            return new Cause(
+                    ErrorMessages.reasonName(why.reason()), ErrorMessages.cause(why), code);
         }
 
         private static int exitCode(MoveException why) {
-            return why.why() == MoveException.Why.ETCD_UNREACHABLE
+            return why.why() == Why.ETCD_UNREACHABLE
                     ? ExitCode.UNREACHABLE
                     : ExitCode.NOT_FOUND_OR_REFUSED;
         }

@@ -13,15 +13,16 @@ import io.quorate.client.Limits;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * The valid beginning of an export that was interrupted. A kill leaves half a line after it, and a
- * power cut may leave zeros.
+ * The valid beginning of an interrupted export file. After it, a killed kvctl leaves half a line,
+ * and a power cut may leave zeros.
  *
- * @param bytes the length of the first line and the lines of the keys
+ * @param bytes the length of the valid beginning: the header line and the complete keys
  */
 record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
 
@@ -53,7 +54,8 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
     /** Extends the valid part by one line. A key counts only once its last value is read. */
     private static PartialExport extended(
             Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {
-        try (JsonParser json = JsonInput.of(UTF_8.newDecoder().decode(line).toString())) {
+        var text = new StringReader(UTF_8.newDecoder().decode(line).toString());
+        try (JsonParser json = JsonInput.of(text)) {
             json.nextToken();
             JsonFields fields = JsonFields.read(json);
             if (json.nextToken() != null) throw fields.error("the line goes on");

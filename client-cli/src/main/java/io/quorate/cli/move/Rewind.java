@@ -19,18 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * One run that gives the keys of a prefix the values of an earlier revision, by ordinary writes.
- * Other threads may only ask for its {@link #progress}.
+ * One run of {@code kvctl rewind}: ordinary writes give the keys of a prefix the values of an
+ * earlier revision. Other threads may only call {@link #progress}.
  */
 final class Rewind {
 
     /** The largest batch, well below the size limit of a transaction. */
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
-    /** What becomes of a key that differs. */
+    /** What a rewind does with a key that differs between the two revisions. */
     enum Action {
         PUT,
         DELETE,
@@ -40,11 +41,6 @@ final class Rewind {
         LEASED,
         /** The key is left alone because another client has written it since the run began. */
         CONFLICT
-    }
-
-    /** Is called for each key that differs. */
-    interface Listener {
-        void done(Action action, Bytes key);
     }
 
     private record Difference(Bytes key, Optional<KeyValue> then, Optional<KeyValue> now) {
@@ -77,24 +73,20 @@ final class Rewind {
         }
     }
 
-    private interface DifferenceSink {
-        void accept(Difference difference) throws IOException;
-    }
-
     /** What to rewind: a prefix, from the latest revision to an earlier one. */
     record Span(Bytes prefix, long from, long to) {}
 
     private final KvClient client;
     private final Span span;
     private final boolean isDry;
-    private final Listener listener;
+    private final BiConsumer<Action, Bytes> listener;
     private final Map<Action, Long> counts = new EnumMap<>(Action.class);
     private final AtomicLong progress = new AtomicLong();
     private final List<RewindPlan.Write> batch = new ArrayList<>();
     private int batchBytes;
     private boolean mayHaveChangedMore;
 
-    Rewind(KvClient client, Span span, boolean isDry, Listener listener) {
+    Rewind(KvClient client, Span span, boolean isDry, BiConsumer<Action, Bytes> listener) {
         this.client = client;
         this.span = span;
         this.isDry = isDry;
@@ -107,18 +99,10 @@ final class Rewind {
      * keyspace at its limit can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
-        if (isDry) {
-            compare(difference -> done(difference.action(), difference.key()));
-            return;
-        }
+
         try (var freeing = new RewindPlan(temporaryDirectory);
                 var growing = new RewindPlan(temporaryDirectory)) {
-            compare(
-                    difference -> {
-                        if (difference.action() == Action.LEASED)
-                            done(Action.LEASED, difference.key());
-                        else (difference.grows() ? growing : freeing).add(difference.write());
-                    });
+            compare(freeing, growing);
             freeing.finish();
             growing.finish();
             for (RewindPlan plan : List.of(freeing, growing)) {
@@ -141,15 +125,23 @@ final class Rewind {
         return !isDry && (mayHaveChangedMore || count(Action.PUT) + count(Action.DELETE) > 0);
     }
 
-    private void compare(DifferenceSink sink) throws IOException {
-        try (var then = new KeyCursor(client, span.prefix(), span.to());
-                var now = new KeyCursor(client, span.prefix(), span.from())) {
-            for (Optional<Bytes> key = next(then, now); key.isPresent(); key = next(then, now)) {
-                var difference =
-                        new Difference(key.get(), then.take(key.get()), now.take(key.get()));
-                if (difference.isReal()) sink.accept(difference);
+    /** Adds a write to one of the plans for each key that differs. A dry run only reports it. */
+    private void compare(RewindPlan freeing, RewindPlan growing) throws IOException {
+        try (var then = keysAt(span.to());
+                var now = keysAt(span.from())) {
+            for (Optional<Bytes> next = next(then, now); next.isPresent(); next = next(then, now)) {
+                Bytes key = next.get();
+                var difference = new Difference(key, then.take(key), now.take(key));
+                if (!difference.isReal()) continue;
+                Action action = difference.action();
+                if (isDry || action == Action.LEASED) done(action, key);
+                else (difference.grows() ? growing : freeing).add(difference.write());
             }
         }
+    }
+
+    private KeyCursor keysAt(long revision) {
+        return new KeyCursor(KeyCursor.atRevision(client, revision), span.prefix(), Bytes.EMPTY);
     }
 
     private static Optional<Bytes> next(KeyCursor then, KeyCursor now) {
@@ -195,6 +187,6 @@ final class Rewind {
     private void done(Action action, Bytes key) {
         counts.merge(action, 1L, Long::sum);
         progress.incrementAndGet();
-        listener.done(action, key);
+        listener.accept(action, key);
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.cli.move;
 
-import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.move.Rewind.Action;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
-import java.util.Set;
 
 @Command(
         name = "rewind",
@@ -52,26 +50,18 @@ public final class RewindCommand extends MoveCommand {
     private boolean isDry;
 
     @Override
-    public Set<SharedOption> uses() {
-        return SharedOption.ofRequests(SharedOption.KEYSPACE);
-    }
-
-    @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         if (revision < 1) throw usageError("--to-revision must be 1 or more, not " + revision);
         if (!isGiven("--prefix")) throw usageError("give --prefix; for all keys, --prefix ''");
         Keyspace keyspace = client.keyspaces().describe(keyspace()).keyspace();
-        if (keyspace.ring().isPresent()) {
-            printError(
+        if (keyspace.ring().isPresent())
+            return refuse(
                     "UNSUPPORTED", "a quorum keyspace has no history: restore a backup", streams);
-            return ExitCode.NOT_FOUND_OR_REFUSED;
-        }
         // Refuse a revision from before the keyspace was created. Only group 1 has such revisions;
         // any other group is created together with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
-            printError("KEYSPACE_NOT_FOUND", why + "; nothing was changed", streams);
-            return ExitCode.NOT_FOUND_OR_REFUSED;
+            return refuse("KEYSPACE_NOT_FOUND", why + "; nothing was changed", streams);
         }
         long latest =
                 client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
@@ -79,13 +69,15 @@ public final class RewindCommand extends MoveCommand {
                         .header()
                         .revision();
         if (revision > latest) {
-            printError(
-                    "FUTURE_REVISION",
-                    "the newest revision is " + latest + "; nothing was changed",
-                    streams);
-            return ExitCode.NOT_FOUND_OR_REFUSED;
+            String why = "the newest revision is " + latest;
+            return refuse("FUTURE_REVISION", why + "; nothing was changed", streams);
         }
         return rewind(client, new Rewind.Span(prefix(), latest, revision), streams);
+    }
+
+    private int refuse(String reason, String why, Streams streams) {
+        printError(reason, why, streams);
+        return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     private int rewind(KvClient client, Rewind.Span span, Streams streams) throws IOException {
@@ -110,24 +102,20 @@ public final class RewindCommand extends MoveCommand {
         return run.count(Action.CONFLICT) == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    /** Prints a key: in a dry run every one, otherwise only skipped ones, on standard error. */
+    /** Prints what happens to a key. A real run prints only skipped keys, on standard error. */
     private void print(Action action, Bytes key, Streams streams) {
         if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
-        String line =
-                wantsJson()
-                        ? new Json()
-                                .object()
-                                .field("action", name(action))
-                                .field("key", key)
-                                .end()
-                                .toString()
-                        : name(action) + " " + Text.escaped(key);
+        String line = wantsJson() ? json(action, key) : name(action) + " " + Text.escaped(key);
         try {
             if (isDry) streams.line(line);
             else printToStderr(streams, line);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
+    }
+
+    private static String json(Action action, Bytes key) {
+        return new Json().object().field("action", name(action)).field("key", key).end().toString();
     }
 
     private static String name(Action action) {
@@ -143,13 +131,9 @@ public final class RewindCommand extends MoveCommand {
 
     private String summary(Rewind run, Rewind.Span span) {
         var text = new StringBuilder(isDry ? "would rewind" : "rewound");
-        text.append(
-                " from revision %s to %s: %s put, %s deleted"
-                        .formatted(
-                                span.from(),
-                                span.to(),
-                                keys(run.count(Action.PUT)),
-                                run.count(Action.DELETE)));
+        text.append(" from revision ").append(span.from()).append(" to ").append(span.to());
+        text.append(": ").append(keys(run.count(Action.PUT))).append(" put, ");
+        text.append(run.count(Action.DELETE)).append(" deleted");
         if (run.count(Action.LEASED) > 0)
             text.append(", ").append(run.count(Action.LEASED)).append(" left to their leases");
         if (run.count(Action.CONFLICT) > 0)

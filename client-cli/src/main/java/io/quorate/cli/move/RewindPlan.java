@@ -31,8 +31,11 @@ import java.util.function.Consumer;
 final class RewindPlan implements Closeable {
 
     /**
+     * A conditional put or delete.
+     *
      * @param value empty for a delete
-     * @param modRevision the write is made only if the key still has it; 0 if it was absent
+     * @param modRevision the write is made only if the key still has this revision; 0 if the key
+     *     must be absent
      */
     record Write(Bytes key, Optional<Bytes> value, long modRevision) {
 
@@ -42,20 +45,17 @@ final class RewindPlan implements Closeable {
 
         /** A deep copy, so that the write does not keep a whole response buffer in memory. */
         private Write copy() {
-            return new Write(
-                    Bytes.wrap(key.toArray()),
-                    value.map(its -> Bytes.wrap(its.toArray())),
-                    modRevision);
+            Optional<Bytes> ownValue = value.map(its -> Bytes.wrap(its.toArray()));
+            return new Write(Bytes.wrap(key.toArray()), ownValue, modRevision);
         }
 
         Txn txn() {
-            return Txn.when(
-                            modRevision == 0
-                                    ? Compare.absent(key)
-                                    : Compare.unchangedSince(key, modRevision))
-                    .then(
-                            value.<Txn.Operation>map(its -> Txn.put(key, its))
-                                    .orElse(Txn.delete(Keys.of(key))));
+            Compare unchanged =
+                    modRevision == 0
+                            ? Compare.absent(key)
+                            : Compare.unchangedSince(key, modRevision);
+            return Txn.when(unchanged)
+                    .then(value.isPresent() ? Txn.put(key, value.get()) : Txn.delete(Keys.of(key)));
         }
     }
 
@@ -96,15 +96,11 @@ final class RewindPlan implements Closeable {
         try {
             Path path = Files.createTempFile(temporaryDirectory, "kvctl-rewind", "");
             var file = FileChannel.open(path, READ, WRITE, DELETE_ON_CLOSE);
-            return new Overflow(
-                    file,
-                    new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file))));
+            var out = new BufferedOutputStream(Channels.newOutputStream(file));
+            return new Overflow(file, new DataOutputStream(out));
         } catch (IOException refused) {
-            throw new IOException(
-                    "so large a rewind needs a temporary file, and "
-                            + temporaryDirectory
-                            + " takes none: set TMPDIR; nothing was changed",
-                    refused);
+            String needed = "so large a rewind needs a temporary file, and " + temporaryDirectory;
+            throw new IOException(needed + " takes none: set TMPDIR; nothing was changed", refused);
         }
     }
 
@@ -113,7 +109,7 @@ final class RewindPlan implements Closeable {
         out.write(bytes.toArray());
     }
 
-    /** Flushes the temporary file, so that a full disk is noticed before the first write. */
+    /** Flushes the temporary file, so that a full disk is noticed before any key is changed. */
     void finish() throws IOException {
         if (overflow.isPresent()) overflow.get().out().flush();
     }

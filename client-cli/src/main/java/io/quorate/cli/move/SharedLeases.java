@@ -8,10 +8,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Grants one lease for each lease of the source, so that its keys still end together. */
+/** Grants one lease for each lease of the import's source, so that keys still expire together. */
 final class SharedLeases {
 
-    /** The most leases to remember: as many as a cluster holds. An evicted one is granted again. */
+    /** The most leases to remember: the limit of a cluster. A forgotten lease is granted again. */
     private static final int KNOWN_MAX = 100_000;
 
     /** Attempts for each grant. A retry is safe: a duplicate lease has no keys, and expires. */
@@ -28,7 +28,7 @@ final class SharedLeases {
         this.leases = leases;
     }
 
-    /** Grants those of these leases that are new. */
+    /** Grants a lease for each name that has none yet, with the given time to live. */
     void grant(Map<String, Duration> ttls) {
         var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
         known.putAll(ConcurrentCalls.call(missing, name -> grant(ttls.get(name))));

@@ -1,10 +1,13 @@
 package io.quorate.cli.move.source;
 
+import static io.quorate.cli.move.source.CsvLayout.columnNames;
+
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.client.Bytes;
 
 import java.io.FilterReader;
@@ -50,11 +53,7 @@ final class CsvDump {
     private boolean isPadded;
     private long line = 1;
 
-    /**
-     * Prepares one pass over a table.
-     *
-     * @param name of the file, for messages
-     */
+    /** Prepares one pass over a table. {@code name} is the file's name in error messages. */
     CsvDump(String name, CsvLayout layout, Entry.Sink sink) {
         this.name = name;
         this.layout = layout;
@@ -104,8 +103,9 @@ final class CsvDump {
             if (!isSeparatorHint) warnOnce("the lines above the header are left out");
         } else if (line == layout.headerLine()) {
             header(cells);
-        } else if (layout.headerLine() > 0 && CsvLayout.isHeader(names(cells))) {
-            if (!names(cells).equals(columns)) throw wrong("this is another header" + ONE_BY_ONE);
+        } else if (layout.headerLine() > 0 && CsvLayout.isHeader(columnNames(cells))) {
+            if (!columnNames(cells).equals(columns))
+                throw wrong("this is another header" + ONE_BY_ONE);
             warnOnce("lines that repeat the header are left out");
         } else if (cells.getFirst().startsWith("\uFEFF")) {
             throw wrong("a byte order mark begins another file" + ONE_BY_ONE);
@@ -118,7 +118,7 @@ final class CsvDump {
     }
 
     private void header(List<String> cells) {
-        columns = names(cells);
+        columns = columnNames(cells);
         isPadded = cells.stream().skip(1).allMatch(cell -> cell.startsWith(" "));
         for (String column : columns) {
             if (KNOWN.contains(column)) {
@@ -142,11 +142,8 @@ final class CsvDump {
         for (int i = 0; i < cells.size(); i++) {
             if (cells.get(i).isBlank()) continue;
             if (i >= columns.size() || (i > 0 && columns.get(i).isEmpty())) {
-                throw wrong(
-                        "cell "
-                                + (i + 1)
-                                + " is in no column of the header; put quotes around a value that"
-                                + " has the separator");
+                String advice = "put quotes around a value that has the separator";
+                throw wrong("cell " + (i + 1) + " is in no column of the header; " + advice);
             }
         }
         Bytes key = bytes(cells, "key");
@@ -177,12 +174,8 @@ final class CsvDump {
     private String cell(List<String> cells, String column) {
         int at = columns.indexOf(column);
         if (at >= cells.size()) {
-            throw wrong(
-                    "the row has no "
-                            + column
-                            + (layout.headerLine() > 0
-                                    ? ""
-                                    : "; for another separator, add a header such as key;value"));
+            String advice = "; for another separator, add a header such as key;value";
+            throw wrong("the row has no " + column + (layout.headerLine() > 0 ? "" : advice));
         }
         String text = isPadded ? cells.get(at).stripLeading() : cells.get(at);
         if (isPadded && text.startsWith("\"")) throw wrong("remove the space before the quote");
@@ -190,10 +183,6 @@ final class CsvDump {
             warnOnce("the spaces around keys are stored too");
         }
         return text;
-    }
-
-    private static List<String> names(List<String> cells) {
-        return cells.stream().map(CsvLayout::columnName).toList();
     }
 
     private void warnOnce(String words) {
@@ -207,12 +196,12 @@ final class CsvDump {
     }
 
     private MoveException wrong(String problem) {
-        return new MoveException(
-                MoveException.Why.NOT_SOUND, name + ", line " + line + ": " + problem);
+        return new MoveException(Why.NOT_SOUND, name + ", line " + line + ": " + problem);
     }
 
     /**
-     * Appends an empty line to a text. If the parser does not return it, a quote was not closed.
+     * Appends an empty line to the text. The CSV parser returns that line as the last row, unless
+     * an unclosed quote has swallowed it.
      */
     private static final class EmptyLastLine extends FilterReader {
 

@@ -23,9 +23,9 @@ record CsvLayout(char separator, int headerLine) {
         List<String> lines = head.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             for (char separator : SEPARATORS) {
-                if (isHeader(lines.get(i), separator)) {
+                var cells = List.of(lines.get(i).split("[" + separator + "]", -1));
+                if (isHeader(columnNames(cells)))
                     return Optional.of(new CsvLayout(separator, i + 1));
-                }
             }
         }
         if (format == DumpFormat.TSV) return Optional.of(new CsvLayout('\t', 0));
@@ -45,20 +45,15 @@ record CsvLayout(char separator, int headerLine) {
                 .anyMatch(cells -> cells.count() > 1);
     }
 
-    /** Normalizes a header cell: lowercase, without quotes, spaces or a byte order mark. */
-    static String columnName(String cell) {
-        return cell.replaceAll("^[\"\\h\\uFEFF]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);
+    /** Normalizes header cells: lowercase, without quotes, spaces or a byte order mark. */
+    static List<String> columnNames(List<String> cells) {
+        return cells.stream()
+                .map(cell -> cell.replaceAll("^[\"\\h\\uFEFF]+|[\"\\h]+$", ""))
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
-    private static boolean isHeader(String line, char separator) {
-        List<String> names =
-                Arrays.stream(line.split("[" + separator + "]", -1))
-                        .map(CsvLayout::columnName)
-                        .toList();
-        return isHeader(names);
-    }
-
-    /** Whether the {@link #columnName}s of a row are those of a header. */
+    /** Whether the {@link #columnNames} of a row are those of a header. */
     static boolean isHeader(List<String> names) {
         return (names.contains("key") || names.contains("key_base64"))
                 && (names.contains("value") || names.contains("value_base64"));

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.client.Bytes;
 
 import java.io.EOFException;
@@ -25,7 +26,10 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipException;
 
-/** A dump in a file. An import reads it twice, so that a corrupt one changes nothing. */
+/**
+ * A dump in a file. An import reads it twice: first to check it, so that a corrupt dump changes no
+ * key, and then to store the keys.
+ */
 public final class DumpFile implements Source {
 
     private static final String NO_HEADER =
@@ -52,8 +56,7 @@ public final class DumpFile implements Source {
      * @param temporary the directory for the copy of a pipe
      */
     public static DumpFile of(Path path, DumpFormat format, Path temporary) throws IOException {
-        if (Files.notExists(path))
-            throw new MoveException(MoveException.Why.NO_FILE, "there is no file " + path);
+        if (Files.notExists(path)) throw new MoveException(Why.NO_FILE, "there is no file " + path);
         if (Files.isRegularFile(path)) {
             return new DumpFile(path.toString(), FileChannel.open(path), format);
         }
@@ -182,7 +185,7 @@ public final class DumpFile implements Source {
     }
 
     private MoveException invalid(String problem) {
-        return new MoveException(MoveException.Why.NOT_SOUND, name + problem);
+        return new MoveException(Why.NOT_SOUND, name + problem);
     }
 
     @Override

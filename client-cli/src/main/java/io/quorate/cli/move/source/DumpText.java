@@ -27,11 +27,8 @@ final class DumpText {
     DumpText(InputStream saved) throws IOException {
         var plain = new BufferedInputStream(saved, BUFFER_BYTES);
         boolean isGzip = new String(peek(plain, 2), ISO_8859_1).equals("\037\213");
-        in =
-                isGzip
-                        ? new BufferedInputStream(
-                                new GZIPInputStream(plain, BUFFER_BYTES), BUFFER_BYTES)
-                        : plain;
+        InputStream unzipped = isGzip ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
+        in = new BufferedInputStream(unzipped, BUFFER_BYTES);
         magic = new String(peek(in, UnsupportedFormat.HEAD_BYTES), ISO_8859_1);
         if (magic.startsWith("\357\273\277")) in.skipNBytes(3);
         charset = charset(magic);
@@ -53,7 +50,7 @@ final class DumpText {
         return new InputStreamReader(in, isRaw ? new RawBytesDecoder() : charset.newDecoder());
     }
 
-    /** A dump begins with an ASCII character, so a zero byte shows UTF-16 without a mark. */
+    /** Detects UTF-16 by its byte order mark, or by a zero byte in the first (ASCII) character. */
     private static Charset charset(String magic) {
         if (magic.matches("(?s)(\\xFF\\xFE|\\xFE\\xFF|\\x00).*")) return UTF_16;
         return magic.startsWith("\0", 1) ? UTF_16LE : UTF_8;

@@ -27,12 +27,12 @@ public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> si
                 first.key, first.value, first.ttl, List.copyOf(values.subList(1, values.size())));
     }
 
-    /** An entry for each of its values. */
+    /** Splits this entry into one entry for each of its values. */
     public List<Entry> values() {
         return Stream.concat(Stream.of(new Entry(key, value, ttl)), siblings.stream()).toList();
     }
 
-    /** Takes one entry after the other. */
+    /** Receives the entries of a source, in order. */
     public interface Sink {
         void accept(Entry entry) throws IOException;
     }

@@ -63,7 +63,7 @@ public final class EtcdSource implements Source {
             while (true) {
                 RangeResponse page = page(start, prefix.prefixEnd(), after.revision());
                 var kvs = EtcdClient.kvs(page);
-                etcd.attach(kvs, sink);
+                for (Entry entry : etcd.withTtls(kvs)) sink.accept(entry);
                 if (!page.getMore()) return warnings(after.revision());
                 start = successor(kvs.getLast().key());
             }

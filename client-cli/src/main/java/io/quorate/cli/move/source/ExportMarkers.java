@@ -3,7 +3,10 @@ package io.quorate.cli.move.source;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 
-/** Checks by their first and last lines that the exports in a dump are whole. */
+/**
+ * Detects a truncated or edited export by its "begin" line and its "end" line, which has the number
+ * of keys. A dump may hold several exports.
+ */
 public final class ExportMarkers {
 
     /** The version of the export format. */
@@ -19,7 +22,7 @@ public final class ExportMarkers {
     private long keys;
     private boolean isOpen;
 
-    /** Takes the first or the last line of an export. */
+    /** Handles the "begin" or "end" line of an export. */
     void mark(JsonParser json, JsonFields line) throws JsonParseException {
         switch (line.text("export")) {
             case "begin" -> {
@@ -33,12 +36,8 @@ public final class ExportMarkers {
             case "end" -> {
                 long written = line.count("keys");
                 if (written != keys) {
-                    throw line.error(
-                            "the export had "
-                                    + written
-                                    + " keys, and now has "
-                                    + keys
-                                    + ON_PURPOSE);
+                    String counts = "the export had " + written + " keys, and now has " + keys;
+                    throw line.error(counts + ON_PURPOSE);
                 }
                 isOpen = false;
             }

@@ -35,7 +35,7 @@ public final class JsonFields {
         this.json = json;
     }
 
-    /** Reads the object at whose beginning the parser stands. */
+    /** Reads a whole object. The parser's current token must be the object's opening brace. */
     public static JsonFields read(JsonParser json) throws IOException {
         var fields = new JsonFields(json);
         while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -45,7 +45,7 @@ public final class JsonFields {
         return fields;
     }
 
-    /** Reads the field at whose value the parser stands. */
+    /** Reads one field. The parser's current token must be the field's value. */
     void readField() throws IOException {
         String name = json.currentName();
         if (json.hasToken(JsonToken.VALUE_NULL)) {
@@ -64,7 +64,7 @@ public final class JsonFields {
         return texts.containsKey(name);
     }
 
-    /** Whether a field is there, and true. */
+    /** Whether a field is present and has the value true. */
     public boolean isTrue(String name) throws JsonParseException {
         return has(name) && text(name).equals("true");
     }
@@ -74,7 +74,7 @@ public final class JsonFields {
         return has(name) || nulls.contains(name);
     }
 
-    /** Refuses other fields: one such as "ttl" or "encoding" would change what the key means. */
+    /** Throws for an unknown field: ignoring a field such as "ttl" would import the key wrongly. */
     void allowOnly(List<String> known) throws JsonParseException {
         for (String name : texts.keySet()) {
             if (known.contains(name)) continue;
@@ -85,16 +85,12 @@ public final class JsonFields {
 
     public String text(String name) throws JsonParseException {
         if (!has(name)) throw error(shown(name) + " is missing");
-        return texts.get(name)
-                .orElseThrow(
-                        () ->
-                                error(
-                                        shown(name)
-                                                + " is not a string or a number;"
-                                                + " jq's tojson makes it one"));
+        Optional<String> text = texts.get(name);
+        if (text.isPresent()) return text.get();
+        throw error(shown(name) + " is not a string or a number; jq's tojson makes it one");
     }
 
-    /** A whole number that is not negative. */
+    /** The value of a field that must be an integer of 0 or more. */
     public long count(String name) throws JsonParseException {
         String text = number(name);
         if (text.matches("\\d{1,18}")) return Long.parseLong(text);
@@ -122,7 +118,7 @@ public final class JsonFields {
         }
     }
 
-    /** Bytes as an export has them: as text in NAME, or in NAME_base64. */
+    /** Reads bytes from the field NAME as UTF-8 text, or from the field NAME_base64. */
     public Bytes bytes(String name) throws JsonParseException {
         String encoded = name + "_base64";
         if (!has(encoded)) return JsonInput.utf8(json, text(name));

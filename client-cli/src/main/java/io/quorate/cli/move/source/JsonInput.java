@@ -38,10 +38,6 @@ public final class JsonInput {
         return PARSERS.createParser(text);
     }
 
-    public static JsonParser of(String text) throws IOException {
-        return PARSERS.createParser(text);
-    }
-
     /** Encodes a string as UTF-8. Rejects a lone surrogate, which Java would replace by '?'. */
     static Bytes utf8(JsonParser json, String text) throws JsonParseException {
         byte[] bytes = text.getBytes(UTF_8);

@@ -7,7 +7,7 @@ public final class MoveException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** The reasons, by the names that scripts see. */
+    /** The reason for the failure. With {@code -o json}, kvctl prints these names. */
     public enum Why {
         NO_FILE,
         FILE_EXISTS,
@@ -32,7 +32,7 @@ public final class MoveException extends RuntimeException {
         return why;
     }
 
-    /** Throws after Ctrl-C. It is for work that calls no member, and so would not notice. */
+    /** Throws after Ctrl-C. Ctrl-C only cancels calls to the cluster, so local work must poll. */
     public static void check(BooleanSupplier isInterrupted) {
         if (isInterrupted.getAsBoolean()) throw new MoveException(Why.CANCELLED, "interrupted");
     }

@@ -1,5 +1,7 @@
 package io.quorate.cli.move.source;
 
+import static io.quorate.cli.move.source.ExportMarkers.MORE_VALUES;
+
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -20,16 +22,9 @@ import java.util.Optional;
 final class ObjectDump {
 
     private static final List<String> OF_QUORATE =
-            List.of(
-                    "key",
-                    "key_base64",
-                    "value",
-                    "value_base64",
-                    "ttl_ms",
-                    "lease",
-                    ExportMarkers.MORE_VALUES);
+            List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease", MORE_VALUES);
 
-    /** The most bytes for one key's values, with overhead. No quorum keyspace accepts this much. */
+    /** The limit on one key's values in a dump. It is more than any quorum keyspace accepts. */
     private static final int SIBLING_BYTES_MAX = 8 << 20;
 
     private static final List<String> OF_ETCD =
@@ -43,12 +38,10 @@ final class ObjectDump {
     private final Entry.Sink sink;
     private final ExportMarkers frame = new ExportMarkers();
 
-    /**
-     * The Consul namespace of each key. It fits in memory, since Consul holds all keys there too.
-     */
+    /** The Consul namespace of each key. All keys fit in memory, as they do in Consul. */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
-    /** The values so far of a key that has several. */
+    /** The values read so far of the current key. A quorum keyspace exports a line for each. */
     private final List<Entry> siblings = new ArrayList<>();
 
     private long siblingBytes;
@@ -102,7 +95,7 @@ final class ObjectDump {
             } else if (json.hasToken(JsonToken.START_OBJECT)
                     && json.currentName().equals("header")) {
                 hasHeader = true;
-                etcdHeader();
+                noteRevision(JsonFields.read(json), "revision");
             } else {
                 fields.readField();
             }
@@ -114,17 +107,8 @@ final class ObjectDump {
         } else if (fields.has("export")) {
             frame.mark(json, fields);
         } else {
-            add(entry(fields), fields.isTrue(ExportMarkers.MORE_VALUES));
+            add(entry(fields), fields.isTrue(MORE_VALUES));
         }
-    }
-
-    private void etcdHeader() throws IOException {
-        var fields = new JsonFields(json);
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            json.nextToken();
-            fields.readField();
-        }
-        noteRevision(fields, "revision");
     }
 
     private void noteRevision(JsonFields fields, String name) throws JsonParseException {
@@ -138,7 +122,7 @@ final class ObjectDump {
         siblings.add(value);
         siblingBytes += Integer.SIZE + value.bytes() - value.key().size();
         if (hasMore && siblingBytes > SIBLING_BYTES_MAX)
-            throw new JsonParseException(json, "the key has more values than any keyspace takes");
+            throw error("the key has more values than any keyspace takes");
         if (hasMore) return;
         Entry key = Entry.of(siblings);
         siblings.clear();
@@ -148,17 +132,12 @@ final class ObjectDump {
     }
 
     private JsonParseException valuesAreMissing() {
-        return new JsonParseException(
-                json,
-                "a line with '"
-                        + ExportMarkers.MORE_VALUES
-                        + "' is not followed by one with the same key");
+        return error("a line with 'more_values' is not followed by one with the same key");
     }
 
     private void expectObject() throws JsonParseException {
         if (json.isExpectedStartObjectToken()) return;
-        throw new JsonParseException(
-                json, "expected an object with a key and a value; for Redis, give --format redis");
+        throw error("expected an object with a key and a value; for Redis, give --format redis");
     }
 
     private Entry entry(JsonFields fields) throws JsonParseException {
@@ -193,11 +172,10 @@ final class ObjectDump {
         String namespace = (scope(fields, "partition") + "/" + scope(fields, "namespace")).intern();
         String first = consulNamespaces.computeIfAbsent(key, _ -> namespace);
         if (!first.equals(namespace)) {
-            throw fields.error(
+            String both = JsonFields.shortened(first) + " and " + JsonFields.shortened(namespace);
+            throw error(
                     "this key is in the namespaces "
-                            + JsonFields.shortened(first)
-                            + " and "
-                            + JsonFields.shortened(namespace)
+                            + both
                             + " of Consul; import each into a keyspace of its own, as in 'consul kv"
                             + " export -namespace NAME | kvctl import --keyspace NAME'");
         }
@@ -229,12 +207,15 @@ final class ObjectDump {
         if (format == DumpFormat.ETCD) return;
         String anyway = "; give --format etcd to import it as it is";
         if (etcdHasMore) {
-            throw new JsonParseException(
-                    json, "etcd had more keys than the dump, as after --limit" + anyway);
+            throw error("etcd had more keys than the dump, as after --limit" + anyway);
         }
         if (etcdKeys > 0 && !etcdHasValues) {
-            throw new JsonParseException(json, "no key has a value, as after --keys-only" + anyway);
+            throw error("no key has a value, as after --keys-only" + anyway);
         }
+    }
+
+    private JsonParseException error(String problem) {
+        return new JsonParseException(json, problem);
     }
 
     private static KeyTtl untimed(String lease) {

@@ -41,7 +41,7 @@ final class RawBytesDecoder extends CharsetDecoder {
         }
     }
 
-    /** The bytes that a string had before it was decoded. */
+    /** Turns a string that this decoder produced back into its original bytes. */
     static Bytes of(JsonParser json, String text) throws JsonParseException {
         var bytes = new ByteArrayOutputStream(text.length());
         int from = 0;

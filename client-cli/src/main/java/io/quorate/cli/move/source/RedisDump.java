@@ -15,9 +15,10 @@ import java.util.Optional;
  */
 final class RedisDump {
 
-    /** What PTTL answers for a key without a time to live, and for one that is gone. */
+    /** What Redis's PTTL command returns for a key that never expires. */
     private static final long PTTL_ENDLESS = -1;
 
+    /** What PTTL returns for a key that does not exist. */
     private static final long PTTL_GONE = -2;
 
     private final JsonParser json;

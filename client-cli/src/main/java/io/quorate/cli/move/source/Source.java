@@ -29,7 +29,7 @@ public interface Source extends Closeable {
      */
     record Checked(String identity, long revision, long etcdRevision) {}
 
-    /** Checks what can be checked before the first key is stored. */
+    /** Validates the source as far as possible, before the import stores its first key. */
     Checked check(BooleanSupplier isInterrupted) throws IOException;
 
     /** Reads the keys with a prefix that come after a position, and returns warnings. */

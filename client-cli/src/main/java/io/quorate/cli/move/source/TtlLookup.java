@@ -4,20 +4,20 @@ import io.quorate.cli.base.ConcurrentCalls;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Asks a running store for the time to live of keys. Keys can be read at a past revision, but
- * leases only as they are now. Is called by several threads at once.
+ * leases only as they are now. Several threads call it at once.
  */
 public interface TtlLookup {
 
-    /** What is left of a lease; absent if it has ended. */
+    /** The remaining time to live of a lease; empty if the store does not find the lease. */
     Optional<KeyTtl> ofLease(long lease);
 
-    /** The key as it is now. */
+    /** Reads the latest version of a key; empty if the key no longer exists. */
     Optional<KeyValue> latest(Bytes key);
 
     /**
@@ -28,25 +28,28 @@ public interface TtlLookup {
         return new KeyTtl.Left(0, "");
     }
 
-    /** Passes on the keys of a page with their times to live, or none if the store fails. */
-    default void attach(List<KeyValue> page, Entry.Sink sink) throws IOException {
+    /** Turns the keys of a page into entries, each with its remaining time to live. */
+    default List<Entry> withTtls(List<KeyValue> page) {
         List<KeyValue> leased = page.stream().filter(kv -> kv.lease() != 0).toList();
         var leases =
                 ConcurrentCalls.call(leased.stream().map(KeyValue::lease).toList(), this::ofLease);
         var orphans = leased.stream().filter(kv -> leases.get(kv.lease()).isEmpty()).toList();
         var ofOrphans = ConcurrentCalls.call(orphans, this::afterLeaseEnded);
+        List<Entry> entries = new ArrayList<>();
         for (KeyValue kv : page) {
             KeyTtl keyTtl =
                     kv.lease() == 0
                             ? KeyTtl.ENDLESS
                             : leases.get(kv.lease()).orElseGet(() -> ofOrphans.get(kv));
-            sink.accept(new Entry(kv.key(), Optional.of(kv.value()), keyTtl));
+            entries.add(new Entry(kv.key(), Optional.of(kv.value()), keyTtl));
         }
+        return entries;
     }
 
     /**
-     * The TTL of a key whose lease has ended. If a client has put the key again, that is its
-     * current TTL. If its new lease is gone too, the TTL is unknown, and an import says so.
+     * The TTL of a key whose lease has ended since the revision that is being copied. If a client
+     * has put the key again, its current TTL is used. If that new lease is gone too, the TTL is
+     * unknown.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());

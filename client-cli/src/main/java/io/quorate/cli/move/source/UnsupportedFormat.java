@@ -38,9 +38,9 @@ enum UnsupportedFormat {
     }
 
     /**
-     * What a file is, and what to do with it.
+     * Names a file's format and advises what to do; empty if it is none of these formats.
      *
-     * @param head its first bytes, one character for each
+     * @param head the file's first bytes, one character for each
      */
     static Optional<String> describe(String head) {
         return Arrays.stream(values())
