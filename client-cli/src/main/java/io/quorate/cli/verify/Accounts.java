@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * Accounts in several keyspaces. Transfers move amounts between them, so their sum never changes.
+ * The bank workload: {@code each} accounts in every keyspace. Transfers move amounts between them,
+ * so the sum of all balances must never change.
  */
 public record Accounts(List<String> keyspaces, String prefix, int each) {
 
@@ -90,18 +91,13 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
     /** Reads all accounts in one transaction, and returns the sum of their balances. */
     public long audit(Kv store) {
         Txn all = Txn.when().then(Txn.read(Keys.prefix(Bytes.utf8(prefix))));
-        MultiTxnResult found =
-                store.txn(
-                        new MultiTxn(
-                                keyspaces.stream()
-                                        .map(keyspace -> new MultiTxn.Part(keyspace, all))
-                                        .toList()));
-        return keyspaces.stream()
-                .flatMap(
-                        keyspace ->
-                                ((TxnResult.Read) found.in(keyspace).results().getFirst())
-                                        .kvs().stream())
-                .mapToLong(kv -> balance(kv.value()))
-                .sum();
+        var parts = keyspaces.stream().map(keyspace -> new MultiTxn.Part(keyspace, all)).toList();
+        MultiTxnResult found = store.txn(new MultiTxn(parts));
+        long sum = 0;
+        for (String keyspace : keyspaces) {
+            var read = (TxnResult.Read) found.in(keyspace).results().getFirst();
+            sum += read.kvs().stream().mapToLong(kv -> balance(kv.value())).sum();
+        }
+        return sum;
     }
 }

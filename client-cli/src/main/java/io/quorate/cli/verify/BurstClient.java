@@ -26,7 +26,7 @@ final class BurstClient {
     /** The prefix of the keys that pipelines use, one for each client. */
     static final String PIPELINED = "pipelined/";
 
-    /** The prefix of keys that are written only once, so that no later write hides a loss. */
+    /** The prefix of keys that are written only once, so that no overwrite hides a lost write. */
     static final String ONCE = "once/";
 
     /**
@@ -47,8 +47,8 @@ final class BurstClient {
     private long written;
 
     /**
-     * @param firstNumber the first of {@link #SIZE} client numbers to use, since a history allows
-     *     each client only one operation at a time
+     * Creates a client that uses {@link #SIZE} client numbers from {@code firstNumber} on, because
+     * a history allows each client only one operation at a time.
      */
     BurstClient(
             int firstNumber,
@@ -73,7 +73,7 @@ final class BurstClient {
         registered().ifPresent(this::pipeline);
     }
 
-    /** Creates keys with exactly-once writes. One that is applied twice fails its own condition. */
+    /** Creates keys with exactly-once writes. A write applied twice would fail its condition. */
     void createExactlyOnce() {
         registered().ifPresent(this::create);
     }
@@ -114,18 +114,15 @@ final class BurstClient {
         for (int i = 0; i < SIZE; i++) {
             String value = unique();
             var create = new Invocation.PutIf(ONCE + value, new Condition.IsAbsent(), value);
-            send(
-                    create,
-                    () ->
-                            sender.txnAsync(sized(executor.txn(create)))
-                                    .thenApply(OperationExecutor::stored));
+            Txn txn = sized(executor.txn(create));
+            send(create, () -> sender.txnAsync(txn).thenApply(OperationExecutor::stored));
         }
         awaitAll();
     }
 
     /**
-     * Whether to pad this write. An overloaded leader refuses a large write but accepts the small
-     * one after it, which tests their order.
+     * Whether to pad this write. An overloaded leader refuses a large write but would accept the
+     * small write after it, so this tests that the second cannot overtake the first.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

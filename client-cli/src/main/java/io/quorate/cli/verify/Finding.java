@@ -14,15 +14,16 @@ import io.quorate.verify.session.SessionGuarantees;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The verdict of one checker on a history.
  *
- * @param checker its name
+ * @param checker the checker's name in the report
  */
 public record Finding(String checker, Verdict verdict) {
 
-    /** Operations in a session have all session guarantees, and others have none. */
+    /** Operations in a session are checked for all four session guarantees, others for none. */
     private static final Promises IN_SESSIONS = (operation, _) -> operation.session() != 0;
 
     /**
@@ -69,11 +70,13 @@ public record Finding(String checker, Verdict verdict) {
         return history.only(each -> each.invocation().onlyKey().orElse("").startsWith(folder));
     }
 
-    /**
-     * This finding for an inconclusive history: a violation stays, but a pass becomes undecided.
-     */
-    public Finding weakened(String why) {
-        return new Finding(checker, verdict.and(new Verdict.Undecided(why)));
+    /** If a run is inconclusive, turns its passes into undecided verdicts. Violations stay. */
+    static List<Finding> weakened(List<Finding> findings, Optional<String> whyInconclusive) {
+        if (whyInconclusive.isEmpty()) return findings;
+        var undecided = new Verdict.Undecided(whyInconclusive.get());
+        return findings.stream()
+                .map(it -> new Finding(it.checker, it.verdict.and(undecided)))
+                .toList();
     }
 
     /** The anomalies, those with the fewest operations first. */

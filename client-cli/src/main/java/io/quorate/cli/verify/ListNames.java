@@ -3,6 +3,7 @@ package io.quorate.cli.verify;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.random.RandomGenerator;
 
 /**
  * Names the lists of a run. After some appends the clients move on to a new list: each read returns
@@ -19,20 +20,15 @@ final class ListNames {
         appends = new AtomicLongArray(atOnce);
     }
 
-    int atOnce() {
-        return appends.length();
-    }
-
-    /**
-     * The name of the current list at an index. Several lists are in use at once, one at each
-     * index.
-     */
-    String current(int place) {
+    /** Picks one of the lists that are in use, for a read. */
+    String current(RandomGenerator random) {
+        int place = random.nextInt(appends.length());
         return name(place, appends.get(place) / APPENDS_MAX);
     }
 
-    /** Counts an append to the current list at an index, and returns the name of that list. */
-    String appending(int place) {
+    /** Picks one of the lists that are in use, and counts an append to it. */
+    String appending(RandomGenerator random) {
+        int place = random.nextInt(appends.length());
         return name(place, appends.getAndIncrement(place) / APPENDS_MAX);
     }
 
@@ -40,14 +36,16 @@ final class ListNames {
     List<String> all() {
         List<String> names = new ArrayList<>();
         for (int place = 0; place < appends.length(); place++) {
-            for (long turn = 0; turn * APPENDS_MAX <= appends.get(place); turn++) {
-                names.add(name(place, turn));
+            for (long generation = 0;
+                    generation * APPENDS_MAX <= appends.get(place);
+                    generation++) {
+                names.add(name(place, generation));
             }
         }
         return names;
     }
 
-    private static String name(int place, long turn) {
-        return "l/" + place + "." + turn;
+    private static String name(int place, long generation) {
+        return "l/" + place + "." + generation;
     }
 }

@@ -9,139 +9,97 @@ import io.quorate.client.KvException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.verify.Invocation;
+import io.quorate.verify.Outcome;
 import io.quorate.verify.Response;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Reads lists and appends to them in one transaction. It reads all lists at one revision, and
  * writes only if none of them has changed since; otherwise it starts again. A list is the value of
- * one key, with commas between its elements. Thread-safe.
+ * one key, with commas between its elements.
+ *
+ * @param keys maps the name of a list to its key
+ * @param lease the lease that every key is attached to
  */
-final class ListTransactions {
+record ListTransactions(Function<String, Bytes> keys, long lease) {
 
-    /**
-     * The most attempts. After this many conflicts the transaction gives up and changes nothing.
-     */
+    /** After this many conflicts a transaction gives up, and changes nothing. */
     private static final int ATTEMPTS_MAX = 50;
 
-    private final Function<String, Bytes> keys;
-    private final long lease;
-
-    ListTransactions(Function<String, Bytes> keys, long lease) {
-        this.keys = keys;
-        this.lease = lease;
+    /** The response to a read of a list. The list is empty if its key has no value. */
+    static Response elements(Optional<Bytes> list) {
+        Optional<String> text = list.map(OperationExecutor::text);
+        return new Response.Elements(text.map(all -> List.of(all.split(","))).orElse(List.of()));
     }
 
-    /** The elements of a list; none if the key does not exist. */
-    static List<String> elements(Optional<KeyValue> found) {
-        return found.map(kv -> OperationExecutor.text(kv.value()))
-                .map(value -> List.of(value.split(",")))
-                .orElse(List.of());
+    /** Reads a list or appends to it. An append passes the list's new value to {@code put}. */
+    static Response step(Invocation step, Optional<Bytes> list, Consumer<Bytes> put) {
+        if (!(step instanceof Invocation.Append append)) return elements(list);
+        String before = list.map(all -> OperationExecutor.text(all) + ",").orElse("");
+        put.accept(Bytes.utf8(before + append.element()));
+        return new Response.Stored();
     }
 
     /**
-     * The transaction succeeded.
+     * Executes an append, or a transaction whose steps read lists and append to them.
      *
-     * @param responses one for each step
-     * @param revision the revision that it made or, without an append, the one that it read
+     * @throws KvException if the request with the writes failed
      */
-    record Done(List<Response> responses, long revision) {}
-
-    /**
-     * Does the steps, each of which reads a list or appends to one.
-     *
-     * @return empty if the transaction gave up: it has no effect and never will
-     * @throws KvException if the outcome is unknown or a request failed
-     */
-    Optional<Done> execute(Kv kv, List<Invocation> steps) {
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            Attempt attempted = new Attempt(steps);
-            Optional<Done> done = attempted.execute(kv);
-            if (done.isPresent() || attempted.isGivenUp()) return done;
+    Outcome execute(Kv kv, Invocation invocation) {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
+            Optional<Outcome> outcome = attempt(kv, invocation);
+            if (outcome.isPresent()) return outcome.get();
         }
-        return Optional.empty();
+        return new Outcome.Fail();
     }
 
-    /** One attempt. */
-    private final class Attempt {
-
-        private final List<Invocation> steps;
-        private final Map<String, List<String>> lists = new LinkedHashMap<>();
-        private final Map<String, Long> revisions = new LinkedHashMap<>();
-        private final Set<String> appendedTo = new LinkedHashSet<>();
-        private boolean isGivenUp;
-
-        Attempt(List<Invocation> steps) {
-            this.steps = steps;
-            for (Invocation step : steps) lists.put(step.onlyKey().orElseThrow(), List.of());
+    /** Makes one attempt. Returns empty if another client has changed one of the lists. */
+    private Optional<Outcome> attempt(Kv kv, Invocation invocation) {
+        List<Bytes> lists = invocation.steps().stream().map(this::keyOf).distinct().toList();
+        var reads = lists.stream().<Txn.Operation>map(key -> Txn.read(Keys.of(key))).toList();
+        TxnResult result;
+        try {
+            result = kv.txn(new Txn(List.of(), reads, List.of()));
+        } catch (KvException _) {
+            // Nothing was written yet, so the transaction has no effect even if the read's outcome
+            // is unknown.
+            return Optional.of(new Outcome.Fail());
         }
-
-        boolean isGivenUp() {
-            return isGivenUp;
+        Map<Bytes, Bytes> values = new HashMap<>();
+        List<Compare> unchanged = new ArrayList<>();
+        for (int i = 0; i < lists.size(); i++) {
+            List<KeyValue> found = ((TxnResult.Read) result.results().get(i)).kvs();
+            if (!found.isEmpty()) values.put(lists.get(i), found.getFirst().value());
+            long revision = found.isEmpty() ? 0 : found.getFirst().modRevision();
+            unchanged.add(Compare.unchangedSince(lists.get(i), revision));
         }
-
-        Optional<Done> execute(Kv kv) {
-            long seenAt;
-            try {
-                seenAt = read(kv);
-            } catch (KvException _) {
-                // Give up: so far the transaction has only read, so it has no effect even if the
-                // read's outcome is unknown.
-                isGivenUp = true;
-                return Optional.empty();
-            }
-            List<Response> responses = steps.stream().map(this::step).toList();
-            if (appendedTo.isEmpty()) return Optional.of(new Done(responses, seenAt));
-            TxnResult written = kv.txn(writing());
-            return written.succeeded()
-                    ? Optional.of(new Done(responses, written.header().revision()))
-                    : Optional.empty();
+        Map<Bytes, Bytes> written = new LinkedHashMap<>();
+        List<Response> responses = new ArrayList<>();
+        for (Invocation step : invocation.steps()) {
+            Bytes key = keyOf(step);
+            Optional<Bytes> list = Optional.ofNullable(written.getOrDefault(key, values.get(key)));
+            responses.add(step(step, list, longer -> written.put(key, longer)));
         }
-
-        private long read(Kv kv) {
-            List<Txn.Operation> reads = new ArrayList<>();
-            for (String list : lists.keySet()) reads.add(Txn.read(Keys.of(keys.apply(list))));
-            TxnResult result = kv.txn(new Txn(List.of(), reads, List.of()));
-            int i = 0;
-            for (var list : lists.entrySet()) {
-                var found = ((TxnResult.Read) result.results().get(i++)).kvs().stream().findFirst();
-                list.setValue(elements(found));
-                revisions.put(list.getKey(), found.map(KeyValue::modRevision).orElse(0L));
-            }
-            return result.header().revision();
-        }
-
-        private Response step(Invocation step) {
-            String list = step.onlyKey().orElseThrow();
-            if (!(step instanceof Invocation.Append append)) {
-                return new Response.Elements(lists.get(list));
-            }
-            List<String> longer = new ArrayList<>(lists.get(list));
-            longer.add(append.element());
-            lists.put(list, longer);
-            appendedTo.add(list);
-            return new Response.Stored();
-        }
-
-        private Txn writing() {
-            List<Compare> compares = new ArrayList<>();
-            revisions.forEach(
-                    (list, revision) ->
-                            compares.add(Compare.unchangedSince(keys.apply(list), revision)));
+        if (!written.isEmpty()) {
             List<Txn.Operation> puts = new ArrayList<>();
-            for (String list : appendedTo) {
-                Bytes value = Bytes.utf8(String.join(",", lists.get(list)));
-                puts.add(Txn.put(keys.apply(list), value, lease));
-            }
-            return new Txn(compares, puts, List.of());
+            written.forEach((key, value) -> puts.add(Txn.put(key, value, lease)));
+            result = kv.txn(new Txn(unchanged, puts, List.of()));
+            if (!result.succeeded()) return Optional.empty();
         }
+        boolean isSingle = invocation instanceof Invocation.Append;
+        Response response = isSingle ? responses.getFirst() : new Response.Each(responses);
+        return Optional.of(new Outcome.Ok(response, result.header().revision()));
+    }
+
+    private Bytes keyOf(Invocation step) {
+        return keys.apply(step.onlyKey().orElseThrow());
     }
 }

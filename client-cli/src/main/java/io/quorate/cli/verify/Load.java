@@ -2,7 +2,7 @@ package io.quorate.cli.verify;
 
 /** The load that a run puts on the cluster. */
 public enum Load {
-    /** Only the clients' small requests. */
+    /** Only the small requests of the workload's clients. */
     NORMAL(50),
     /**
      * Adds an {@link OverloadGenerator}, and makes every other write of {@link BurstClient} large.

@@ -17,7 +17,6 @@ import java.time.Duration;
 record LockClient(
         int number, KvClient client, OperationExecutor executor, WorkloadRecorder recorder) {
 
-    /** The name of the lock. */
     static final String LOCK = "lock";
 
     /** The prefix of the key that the lock protects. */
@@ -35,7 +34,7 @@ record LockClient(
                     .withTtl(TTL)
                     .tryLock(executor.key(LOCK), LOCK_WAIT)
                     .ifPresent(this::write);
-        } catch (KvException noTurn) {
+        } catch (KvException notLocked) {
             // Ignore a failure to lock. The history records only the writes, which throw nothing.
         }
     }

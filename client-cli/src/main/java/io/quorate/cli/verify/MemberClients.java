@@ -10,38 +10,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Has one client for each member, so that all members answer reads. A member that fails a read is
- * left out for a while, because other clients would only wait for it. Thread-safe.
+ * One client for each member, so that reads test all members. A member that fails a read is skipped
+ * for a second, so that the workload does not wait for a dead member. Thread-safe.
  */
 final class MemberClients implements AutoCloseable {
 
     /** The timeout of a read. A member that is up answers much sooner. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
-    /**
-     * The timeout of the final reads, which are large. A member that is down delays the end by it.
-     */
+    /** The timeout of the final reads, which return all keys and so take longer. */
     private static final Duration LAST_READ_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How many clients one member gets at most, because each has a thread until the end. */
+    /** The most clients to open for one member: each keeps a thread until the run ends. */
     static final int CLIENTS_MAX = 32;
 
-    /** One member. */
+    /** The current client of one member, and whether the member has failed recently. */
     static final class Member {
 
         private final KvClient.Builder opener;
         private final AtomicLong backoffUntil;
 
-        /**
-         * All clients opened so far. Replaced ones stay open, since calls may still be in flight.
-         */
+        /** All clients so far. A replaced client stays open: it may have calls in flight. */
         private final List<KvClient> opened = new ArrayList<>();
 
         private volatile KvClient client;
 
-        /** The id of the member that gave this client its first response; empty until then. */
+        /** The id of the member that first answered the current client; empty until then. */
         private String node;
 
         private Member(KvClient.Builder opener, long nowNanos) {
@@ -61,7 +57,8 @@ final class MemberClients implements AutoCloseable {
          * return to its own. A new client cannot fail over before its own member has answered it,
          * as it knows no other address.
          *
-         * @param asked what {@link #client} returned
+         * @param asked the client that made the call
+         * @param by the id of the member that answered
          */
         synchronized void onResponse(KvClient asked, String by) {
             if (asked != client) return;
@@ -73,7 +70,7 @@ final class MemberClients implements AutoCloseable {
             opened.forEach(KvClient::close);
         }
 
-        /** The client for reads of a level. */
+        /** This member's client, set to read at a consistency level. */
         KvClient at(Consistency level) {
             KvClient now = client;
             return now.with(now.options().withConsistency(level));
@@ -83,7 +80,7 @@ final class MemberClients implements AutoCloseable {
             return client;
         }
 
-        /** Leaves the member out for a while, because it has failed a read. */
+        /** Records a failed read, so that {@link #pick} skips this member for a while. */
         void failed(long nowNanos) {
             backoffUntil.set(nowNanos + BACKOFF_NANOS);
         }
@@ -96,9 +93,7 @@ final class MemberClients implements AutoCloseable {
     private final List<Member> members = new ArrayList<>();
 
     /**
-     * Opens the clients.
-     *
-     * @param client the clients get its security and its options, except for the timeout
+     * Opens the clients, with the credentials and options of {@code client} but a short timeout.
      */
     MemberClients(KvClient client, List<String> addresses, long nowNanos) {
         Duration whole = Duration.ofNanos(client.options().timeoutNanos());

@@ -13,7 +13,7 @@ public enum Model {
     SESSIONS,
     /** Both linearizability and session guarantees, with the same clients. */
     ALL,
-    /** What a quorum keyspace promises. A {@link QuorumWorkloadRun} checks it. */
+    /** The guarantees of a quorum keyspace, which {@link QuorumWorkloadRun} checks. */
     QUORUM,
     /** Transactions across groups are strictly serializable. A {@link TxnWorkloadRun} checks it. */
     TRANSACTIONS;
@@ -30,7 +30,7 @@ public enum Model {
         return this != LINEARIZABLE;
     }
 
-    /** As it is written on a command line. */
+    /** The model's name on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -36,10 +36,7 @@ final class OperationExecutor {
     private final ListTransactions lists;
     private final Map<String, LongAdder> readsByNode = new ConcurrentSkipListMap<>();
 
-    /**
-     * @param prefix the prefix of every key, which the history omits
-     * @param lease the lease that every key is attached to
-     */
+    /** Creates an executor. The keys in the history are without the {@code prefix}. */
     OperationExecutor(String prefix, long lease) {
         this.prefix = prefix;
         this.lease = lease;
@@ -53,18 +50,18 @@ final class OperationExecutor {
         return reads;
     }
 
-    /** Does an operation once. A failure is an outcome too. */
+    /** Executes an operation once. A failure is returned as an outcome, not thrown. */
     Outcome execute(Kv kv, Invocation invocation) {
         try {
             return switch (invocation) {
                 case Invocation.Get get -> found(kv.get(key(get.key())));
-                case Invocation.Put put -> put(kv, put);
+                case Invocation.Put put ->
+                        stored(kv.put(key(put.key()), Bytes.utf8(put.value()), lease));
                 case Invocation.Delete delete -> delete(kv, delete);
                 case Invocation.PutIf putIf -> stored(kv.txn(txn(putIf)));
                 case Invocation.Range range -> range(kv, range);
                 case Invocation.ReadList read -> readList(kv, read);
-                case Invocation.Append append -> append(kv, append);
-                case Invocation.Transaction transaction -> transaction(kv, transaction);
+                case Invocation.Append _, Invocation.Transaction _ -> lists.execute(kv, invocation);
                 case Invocation.Add _, Invocation.ReadCounter _ ->
                         throw new IllegalArgumentException("no counters are drawn");
             };
@@ -73,7 +70,7 @@ final class OperationExecutor {
         }
     }
 
-    /** An operation that was done but whose response is lost counts as unknown. */
+    /** The outcome of an operation that threw. A write whose response is lost is unknown. */
     static Outcome outcome(Invocation invocation, KvException why) {
         return switch (why.outcome()) {
             case NOT_DONE -> new Outcome.Fail();
@@ -103,18 +100,9 @@ final class OperationExecutor {
     }
 
     Outcome found(GetResult result) {
-        Response response =
-                result.kv()
-                        .<Response>map(
-                                found ->
-                                        new Response.Found(
-                                                text(found.value()), found.modRevision()))
-                        .orElseGet(Response.Absent::new);
-        return read(response, result.header());
-    }
-
-    private Outcome put(Kv kv, Invocation.Put put) {
-        return stored(kv.put(key(put.key()), Bytes.utf8(put.value()), lease));
+        if (result.kv().isEmpty()) return read(new Response.Absent(), result.header());
+        KeyValue kv = result.kv().get();
+        return read(new Response.Found(text(kv.value()), kv.modRevision()), result.header());
     }
 
     static Outcome stored(PutResult result) {
@@ -161,21 +149,6 @@ final class OperationExecutor {
 
     private Outcome readList(Kv kv, Invocation.ReadList read) {
         GetResult result = kv.get(key(read.key()));
-        return read(new Response.Elements(ListTransactions.elements(result.kv())), result.header());
-    }
-
-    private Outcome append(Kv kv, Invocation.Append append) {
-        return lists.execute(kv, List.of(append))
-                .<Outcome>map(done -> new Outcome.Ok(done.responses().getFirst(), done.revision()))
-                .orElseGet(Outcome.Fail::new);
-    }
-
-    private Outcome transaction(Kv kv, Invocation.Transaction transaction) {
-        return lists.execute(kv, transaction.steps())
-                .<Outcome>map(
-                        done ->
-                                new Outcome.Ok(
-                                        new Response.Each(done.responses()), done.revision()))
-                .orElseGet(Outcome.Fail::new);
+        return read(ListTransactions.elements(result.kv().map(KeyValue::value)), result.header());
     }
 }

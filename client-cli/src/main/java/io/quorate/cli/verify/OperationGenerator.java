@@ -9,16 +9,15 @@ import io.quorate.verify.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Generates the next request of one client, from a seed: reads and writes of a few registers,
- * appends to lists and reads of them, alone and in transactions. No two writes of a run store the
- * same value, so each response shows which write it saw. Owned by one thread.
+ * Generates the requests of one client from a seed: reads and writes of a few keys ("registers"),
+ * and appends to lists and reads of them, alone and in transactions. No two writes of a run store
+ * the same value, so each response shows which write it saw. Owned by one thread.
  */
 final class OperationGenerator {
 
@@ -34,7 +33,7 @@ final class OperationGenerator {
     private final List<Choice> choices = new ArrayList<>();
     private final int weights;
 
-    /** The value that this client last saw in each register. Its conditions compare with that. */
+    /** The value that this client last read from each key. Its conditional puts expect it. */
     private final Map<String, Response.Found> seen = new TreeMap<>();
 
     private long written;
@@ -48,7 +47,7 @@ final class OperationGenerator {
         choices.add(new Choice(16, () -> new Invocation.Put(register(), unique())));
         choices.add(new Choice(10, this::putIf));
         choices.add(new Choice(4, () -> new Invocation.Delete(register())));
-        choices.add(new Choice(10, () -> append(place())));
+        choices.add(new Choice(10, this::append));
         choices.add(new Choice(8, this::transaction));
         if (model.includesLinearizability()) addReads(Level.LINEARIZABLE, 3);
         if (model.includesSessions()) {
@@ -60,7 +59,7 @@ final class OperationGenerator {
 
     private void addReads(Level level, int share) {
         choices.add(new Choice(5 * share, () -> new Invocation.Get(register(), level)));
-        choices.add(new Choice(2 * share, () -> readList(place(), level)));
+        choices.add(new Choice(2 * share, () -> readList(level)));
         choices.add(new Choice(share, () -> range("r/", level)));
     }
 
@@ -78,7 +77,7 @@ final class OperationGenerator {
         return random.nextInt(bound);
     }
 
-    /** Remembers the outcome of an operation. */
+    /** Remembers the value that a get returned, for later conditional puts. */
     void record(Invocation invocation, Outcome outcome) {
         if (invocation instanceof Invocation.Get get
                 && outcome instanceof Outcome.Ok(Response.Found found, long _)) {
@@ -86,10 +85,11 @@ final class OperationGenerator {
         }
     }
 
-    /** The reads at the end of a run, which make all writes visible. */
+    /**
+     * The final reads of a run. They cover every key, so that a lost write shows in the history.
+     */
     static List<Invocation> last(int registers, ListNames lists) {
-        List<Invocation> reads = new ArrayList<>();
-        reads.addAll(ranges());
+        List<Invocation> reads = new ArrayList<>(ranges());
         for (int i = 0; i < registers; i++) {
             reads.add(new Invocation.Get(register(i), Level.LINEARIZABLE));
         }
@@ -99,7 +99,7 @@ final class OperationGenerator {
         return reads;
     }
 
-    /** Ranges that together show all keys but the lists. */
+    /** Range reads that together cover all keys of the run except the lists. */
     static List<Invocation> ranges() {
         return Stream.of("r/", BurstClient.PIPELINED, BurstClient.ONCE, LockClient.FENCED)
                 .map(folder -> range(folder, Level.LINEARIZABLE))
@@ -119,40 +119,34 @@ final class OperationGenerator {
         return register(random.nextInt(registers));
     }
 
-    private int place() {
-        return random.nextInt(lists.atOnce());
-    }
-
     private String unique() {
         return "c" + client + "-" + ++written;
     }
 
     private Invocation putIf() {
         String key = register();
-        Optional<Response.Found> last = Optional.ofNullable(seen.get(key));
+        Response.Found last = seen.get(key);
+        if (last == null) return new Invocation.PutIf(key, new Condition.IsAbsent(), unique());
         Condition condition =
-                last.isEmpty()
-                        ? new Condition.IsAbsent()
-                        : random.nextBoolean()
-                                ? new Condition.HasRevision(last.get().modRevision())
-                                : new Condition.HasValue(last.get().value());
+                random.nextBoolean()
+                        ? new Condition.HasRevision(last.modRevision())
+                        : new Condition.HasValue(last.value());
         return new Invocation.PutIf(key, condition, unique());
     }
 
-    private Invocation append(int place) {
-        return new Invocation.Append(lists.appending(place), unique());
+    private Invocation append() {
+        return new Invocation.Append(lists.appending(random), unique());
     }
 
-    private Invocation readList(int place, Level level) {
-        return new Invocation.ReadList(lists.current(place), level);
+    private Invocation readList(Level level) {
+        return new Invocation.ReadList(lists.current(random), level);
     }
 
     private Invocation transaction() {
         List<Invocation> steps = new ArrayList<>();
         int count = 1 + random.nextInt(TRANSACTION_STEPS_MAX);
         for (int i = 0; i < count; i++) {
-            steps.add(
-                    random.nextBoolean() ? append(place()) : readList(place(), Level.LINEARIZABLE));
+            steps.add(random.nextBoolean() ? append() : readList(Level.LINEARIZABLE));
         }
         return new Invocation.Transaction(steps);
     }

@@ -12,29 +12,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * Counts the outcomes of one kind of operation.
  *
  * @param kind such as {@code put}
- * @param latencies of those that succeeded, in nanoseconds
+ * @param latencies of the operations that succeeded, in nanoseconds
  */
-public record OperationStats(String kind, long ok, long fail, long unknown, Histogram latencies) {
+record OperationStats(String kind, long ok, long fail, long unknown, Histogram latencies) {
 
+    /** The significant digits of a latency in the histogram. */
     private static final int DIGITS = 3;
 
     /** The stats of a history, by kind of operation. Writes that are meant to fail are left out. */
-    public static List<OperationStats> of(History history) {
+    static List<OperationStats> of(History history) {
         Map<String, List<Operation>> kinds = new TreeMap<>();
         for (Operation operation : history.operations()) {
             if (FenceOrder.mustFail(operation)) continue;
             kinds.computeIfAbsent(kind(operation.invocation()), _ -> new ArrayList<>())
                     .add(operation);
         }
-        List<OperationStats> tallies = new ArrayList<>();
-        kinds.forEach((kind, operations) -> tallies.add(of(kind, operations)));
-        return tallies;
+        return kinds.entrySet().stream().map(kind -> of(kind.getKey(), kind.getValue())).toList();
     }
 
     private static OperationStats of(String kind, List<Operation> operations) {
@@ -43,22 +41,15 @@ public record OperationStats(String kind, long ok, long fail, long unknown, Hist
             long nanos = operation.endedNanos() - operation.invokedNanos();
             if (operation.isOk()) latencies.recordValue(Math.max(0, nanos));
         }
-        return new OperationStats(
-                kind,
-                count(operations, Operation::isOk),
-                count(operations, Operation::isFail),
-                count(operations, Operation::isUnknown),
-                latencies);
-    }
-
-    private static long count(List<Operation> operations, Predicate<Operation> condition) {
-        return operations.stream().filter(condition).count();
+        long ok = operations.stream().filter(Operation::isOk).count();
+        long fail = operations.stream().filter(Operation::isFail).count();
+        return new OperationStats(kind, ok, fail, operations.size() - ok - fail, latencies);
     }
 
     /**
      * The latency in milliseconds that this percentage of the successful operations did not exceed.
      */
-    public double millisAt(double percentile) {
+    double millisAt(double percentile) {
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 

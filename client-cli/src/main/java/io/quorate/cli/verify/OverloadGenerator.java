@@ -46,7 +46,7 @@ final class OverloadGenerator implements AutoCloseable {
         }
     }
 
-    /** A large transaction with the same effect: the padding is in a branch that is never taken. */
+    /** Pads a transaction to 768 KiB with a branch that is never taken, so its effect is equal. */
     static Txn padded(Txn txn, OperationExecutor store) {
         List<Txn.Operation> success = new ArrayList<>(txn.success());
         success.add(new Txn.Nested(Txn.when().otherwise(Txn.put(store.key("padding"), PADDING))));

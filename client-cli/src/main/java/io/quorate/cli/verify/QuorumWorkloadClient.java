@@ -1,13 +1,11 @@
 package io.quorate.cli.verify;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.DoneException;
 import io.quorate.client.Header;
 import io.quorate.client.KeyContext;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.Session;
 import io.quorate.client.Siblings;
 import io.quorate.client.Token;
@@ -15,12 +13,11 @@ import io.quorate.client.core.Reason;
 import io.quorate.verify.causal.Access;
 
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** One client of a {@link QuorumWorkloadRun}. Each of its requests has a random member, R and W. */
+/** One client of a {@link QuorumWorkloadRun}. Each request picks a random member and quorum. */
 final class QuorumWorkloadClient {
 
     private final int number;
@@ -28,31 +25,26 @@ final class QuorumWorkloadClient {
     private final int copies;
     private final MemberClients members;
     private final RandomGenerator random;
-    private final Consumer<Access> history;
+    private final AccessRecorder recorder;
     private Token token = Token.NONE;
     private long puts;
 
-    /**
-     * @param number the client's number, from 1. Odd-numbered clients have a session
-     */
+    /** Creates client {@code number}, from 1. Clients with odd numbers use a session. */
     QuorumWorkloadClient(
             int number,
             int copies,
             MemberClients members,
             RandomGenerator random,
-            Consumer<Access> history) {
+            AccessRecorder recorder) {
         this.number = number;
         this.session = number % 2 == 1 ? number : 0;
         this.copies = copies;
         this.members = members;
         this.random = random;
-        this.history = history;
+        this.recorder = recorder;
     }
 
-    /**
-     * The values of a key that this client knows, and the causal context with which a write
-     * replaces them.
-     */
+    /** The values that this client last saw in a key. A write with the context replaces them. */
     private record Known(String key, List<String> values, KeyContext context) {}
 
     /**
@@ -87,26 +79,18 @@ final class QuorumWorkloadClient {
         int r = 1 + random.nextInt(copies);
         long begun = System.nanoTime();
         Siblings found = send(r, store -> store.siblings(Bytes.utf8(key)), Siblings::header);
-        List<String> values = found.values().stream().map(QuorumWorkloadClient::text).toList();
-        history.accept(
-                new Access(Access.Kind.GET, key, session, r, begun, System.nanoTime(), "", values));
+        List<String> values = AccessRecorder.values(found);
+        recorder.addRead(key, session, r, begun, values);
         return new Known(key, values, found.context());
-    }
-
-    static String text(Bytes bytes) {
-        return bytes.text().orElseGet(bytes::toString);
     }
 
     private Known put(Known old) {
         String value = number + "-" + ++puts;
         Bytes key = Bytes.utf8(old.key());
-        Header done =
-                write(
-                        Access.Kind.PUT,
-                        old,
-                        value,
-                        store -> store.put(key, Bytes.utf8(value), old.context()).header());
-        return new Known(old.key(), List.of(value), done.context());
+        Function<Kv, Header> put =
+                store -> store.put(key, Bytes.utf8(value), old.context()).header();
+        return new Known(
+                old.key(), List.of(value), write(Access.Kind.PUT, old, value, put).context());
     }
 
     private void delete(Known old) {
@@ -116,40 +100,21 @@ final class QuorumWorkloadClient {
 
     private Header write(Access.Kind kind, Known old, String value, Function<Kv, Header> call) {
         int w = 1 + random.nextInt(copies);
-        long begun = System.nanoTime();
-        IntFunction<Access> storedBy =
-                replicas ->
-                        new Access(
-                                kind,
-                                old.key(),
-                                session,
-                                replicas,
-                                begun,
-                                System.nanoTime(),
-                                value,
-                                old.values());
-        try {
-            Header done = send(w, call, Function.identity());
-            history.accept(storedBy.apply(w));
-            return done;
-        } catch (OutcomeUnknownException | DoneException unsure) {
-            history.accept(storedBy.apply(0));
-            throw unsure;
-        }
+        Supplier<Header> sent = () -> send(w, call, Function.identity());
+        return recorder.write(kind, old.key(), session, w, value, old.values(), sent);
     }
 
     private <T> T send(int replicas, Function<Kv, T> call, Function<T, Header> header) {
-        return atAnyMember(
-                replicas,
-                client -> {
-                    Session continued = client.session(token);
-                    try {
-                        return call.apply(session == 0 ? client : continued);
-                    } finally {
-                        token = continued.token();
-                    }
-                },
-                header);
+        return atAnyMember(replicas, client -> inSession(client, call), header);
+    }
+
+    private <T> T inSession(KvClient client, Function<Kv, T> call) {
+        Session continued = client.session(token);
+        try {
+            return call.apply(session == 0 ? client : continued);
+        } finally {
+            token = continued.token();
+        }
     }
 
     private <T> T atAnyMember(

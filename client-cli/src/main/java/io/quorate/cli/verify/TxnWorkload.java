@@ -1,6 +1,7 @@
 package io.quorate.cli.verify;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -15,12 +16,12 @@ import io.quorate.verify.Response;
 import io.quorate.verify.Verdict;
 import io.quorate.verify.cycle.ListAppend;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -44,8 +45,10 @@ public final class TxnWorkload {
     private final AtomicLong audits = new AtomicLong();
 
     /**
+     * Prepares a workload.
+     *
      * @param keyspaces at least two consensus keyspaces
-     * @param prefix of all keys that it uses there
+     * @param prefix the prefix of all keys of the workload
      * @param keys how many accounts and lists each keyspace has
      */
     public TxnWorkload(List<String> keyspaces, String prefix, int keys) {
@@ -67,21 +70,15 @@ public final class TxnWorkload {
     /**
      * Does one operation.
      *
-     * @param client the number of the caller, who does nothing else meanwhile
+     * @param client the caller's number in the history; each number has one operation at a time
      * @throws KvException if it was not done, or its outcome is unknown
      */
     public void work(KvClient store, int client, RandomGenerator random) {
         switch (random.nextInt(10)) {
             case 0 -> audit(store);
             case 1, 2, 3 -> transfer(store, random);
-            case 4, 5, 6 -> readList(store, client, list(random, lists.current(place(random))));
-            default ->
-                    runSteps(
-                            store,
-                            client,
-                            Stream.generate(() -> step(random))
-                                    .limit(random.nextInt(1, STEPS_MAX + 1))
-                                    .toList());
+            case 4, 5, 6 -> readList(store, client, list(random, lists.current(random)));
+            default -> runSteps(store, client, random);
         }
     }
 
@@ -94,19 +91,9 @@ public final class TxnWorkload {
     private void audit(Kv store) {
         long sum = accounts.audit(store);
         audits.incrementAndGet();
-        if (sum != accounts.sum())
-            wrongSums.add(
-                    new Anomaly(
-                            "wrong sum",
-                            "a transaction found "
-                                    + sum
-                                    + " in all accounts, and not "
-                                    + accounts.sum(),
-                            List.of()));
-    }
-
-    private int place(RandomGenerator random) {
-        return random.nextInt(lists.atOnce());
+        if (sum == accounts.sum()) return;
+        String why = "a transaction found " + sum + " in all accounts, and not " + accounts.sum();
+        wrongSums.add(new Anomaly("wrong sum", why, List.of()));
     }
 
     /** Picks a random keyspace for a list. Returns its name in the history, KEYSPACE:NAME. */
@@ -123,47 +110,33 @@ public final class TxnWorkload {
     }
 
     private Invocation step(RandomGenerator random) {
-        return random.nextBoolean()
-                ? new Invocation.ReadList(
-                        list(random, lists.current(place(random))), Level.LINEARIZABLE)
-                : new Invocation.Append(
-                        list(random, lists.appending(place(random))),
-                        "e" + elements.incrementAndGet());
+        if (random.nextBoolean())
+            return new Invocation.ReadList(list(random, lists.current(random)), Level.LINEARIZABLE);
+        String element = "e" + elements.incrementAndGet();
+        return new Invocation.Append(list(random, lists.appending(random)), element);
     }
 
     private void readList(KvClient store, int client, String list) {
+        Kv there = store.keyspace(keyspaceOf(list));
         recorded(
                 client,
                 new Invocation.ReadList(list, Level.LINEARIZABLE),
-                () ->
-                        new Response.Elements(
-                                ListTransactions.elements(
-                                        store.keyspace(keyspaceOf(list)).get(keyOf(list)).kv())));
+                () -> ListTransactions.elements(there.get(keyOf(list)).kv().map(KeyValue::value)));
     }
 
-    private void runSteps(Kv store, int client, List<Invocation> steps) {
-        recorded(
-                client,
-                new Invocation.Transaction(steps),
-                () ->
-                        store.transact(
-                                txn ->
-                                        new Response.Each(
-                                                steps.stream()
-                                                        .map(step -> run(txn, step))
-                                                        .toList())));
+    private void runSteps(Kv store, int client, RandomGenerator random) {
+        int count = random.nextInt(1, STEPS_MAX + 1);
+        List<Invocation> steps = Stream.generate(() -> step(random)).limit(count).toList();
+        Function<Transaction, Response> body =
+                txn -> new Response.Each(steps.stream().map(step -> run(txn, step)).toList());
+        recorded(client, new Invocation.Transaction(steps), () -> store.transact(body));
     }
 
     private Response run(Transaction txn, Invocation step) {
         String list = step.onlyKey().orElseThrow();
         Transaction there = txn.keyspace(keyspaceOf(list));
-        Optional<String> found = there.get(keyOf(list)).map(OperationExecutor::text);
-        if (!(step instanceof Invocation.Append append))
-            return new Response.Elements(
-                    found.map(all -> List.of(all.split(","))).orElse(List.of()));
-        there.put(
-                keyOf(list), Bytes.utf8(found.map(all -> all + ",").orElse("") + append.element()));
-        return new Response.Stored();
+        Bytes key = keyOf(list);
+        return ListTransactions.step(step, there.get(key), longer -> there.put(key, longer));
     }
 
     private void recorded(int client, Invocation invocation, Supplier<Response> operation) {
@@ -172,17 +145,14 @@ public final class TxnWorkload {
             Response response = operation.get();
             recorder.completed(System.nanoTime(), id, new Outcome.Ok(response, 0));
         } catch (KvException why) {
-            recorder.completed(
-                    System.nanoTime(),
-                    id,
-                    why instanceof NotDoneException ? new Outcome.Fail() : new Outcome.Unknown());
+            Outcome outcome =
+                    why instanceof NotDoneException ? new Outcome.Fail() : new Outcome.Unknown();
+            recorder.completed(System.nanoTime(), id, outcome);
             throw why;
         }
     }
 
-    /**
-     * Reads everything once more, when the clients have ended, and checks all that they have seen.
-     */
+    /** Reads all keys once more, and checks the history. The clients must have ended. */
     public List<Finding> check(KvClient store) {
         Optional<String> weakness = Optional.empty();
         try {
@@ -193,16 +163,8 @@ public final class TxnWorkload {
             weakness = Optional.of("the last reads failed: " + why.getMessage());
         }
         if (transfers.get() == 0) weakness = Optional.of("no transfer was done");
-        List<Finding> findings =
-                new ArrayList<>(
-                        List.of(
-                                new Finding(
-                                        "sum of accounts",
-                                        Verdict.of(audits.get(), List.copyOf(wrongSums))),
-                                new Finding(
-                                        "list-append cycles",
-                                        ListAppend.check(recorder.history()))));
-        weakness.ifPresent(why -> findings.replaceAll(finding -> finding.weakened(why)));
-        return findings;
+        var sums = new Finding("sum of accounts", Verdict.of(audits.get(), List.copyOf(wrongSums)));
+        var cycles = new Finding("list-append cycles", ListAppend.check(recorder.history()));
+        return Finding.weakened(List.of(sums, cycles), weakness);
     }
 }

@@ -9,17 +9,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Runs a {@link TxnWorkload} in three new groups for a while, and deletes them. */
-final class TxnWorkloadRun extends OneRoundRun {
+/** Creates three keyspaces in new groups, runs a {@link TxnWorkload} there, and deletes them. */
+final class TxnWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     private static final List<String> ENGINES = List.of("raft", "paxos", "raft");
 
     private final List<String> keyspaces;
     private final AtomicLong operations = new AtomicLong();
 
-    /**
-     * @param stem an unused prefix for the names of the keyspaces to create
-     */
+    /** Prepares a run. The names of its new keyspaces begin with {@code stem}. */
     TxnWorkloadRun(KvClient client, String stem, WorkloadRun.Settings settings) {
         super(client, settings);
         this.keyspaces =

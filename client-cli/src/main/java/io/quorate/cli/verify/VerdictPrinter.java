@@ -21,7 +21,7 @@ record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>>
     /** How many anomalies of each checker to show, those with the fewest operations first. */
     private static final int ANOMALIES_MAX = 3;
 
-    /** The longest line of an explanation. The operations printed below it show what was cut. */
+    /** The most characters to print in one line of an anomaly; the rest is cut off. */
     private static final int LINE_MAX = 240;
 
     int exitCode() {
@@ -35,14 +35,11 @@ record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>>
     void print(Streams streams) throws Streams.BrokenStream {
         var verdicts = new Table("CHECKED", "VERDICT");
         for (Finding finding : findings) {
-            verdicts.row(tone(finding.verdict()), finding.checker(), words(finding.verdict()));
+            var tone = finding.verdict().holds() ? Table.Tone.GOOD : Table.Tone.BAD;
+            verdicts.row(tone, finding.checker(), words(finding.verdict()));
         }
         verdicts.print(streams);
         for (Finding finding : findings) excerpts(finding, streams);
-    }
-
-    private static Table.Tone tone(Verdict verdict) {
-        return verdict.holds() ? Table.Tone.GOOD : Table.Tone.BAD;
     }
 
     private static String words(Verdict verdict) {
@@ -69,6 +66,12 @@ record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>>
 
     private static String cut(String line) {
         return line.length() <= LINE_MAX ? line : line.substring(0, LINE_MAX) + " ...";
+    }
+
+    /** Begins the JSON object of a report. */
+    Json beginJson(Model model) {
+        var json = new Json().object().field("holds", Finding.worst(findings).holds());
+        return json.field("model", model.toString());
     }
 
     void checks(Json json) {

@@ -3,16 +3,20 @@ package io.quorate.cli.verify;
 import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.base.KeyspacesOption;
+import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.ClusterView;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Transport;
+import io.quorate.verify.Anomaly;
 import io.quorate.verify.History;
 import io.quorate.verify.HistoryText;
+import io.quorate.verify.Operation;
 import io.quorate.verify.WholeLines;
 
 import picocli.CommandLine.Command;
@@ -37,7 +41,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 @Command(
         name = "verify",
@@ -94,7 +99,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     private static final long SEEDS = 1L << 53;
 
     /** How long the checkers may take after Ctrl-C, on top of the time for outstanding requests. */
-    static final Duration CHECK_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(60);
 
     @Option(
             names = "--seconds",
@@ -166,12 +171,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         checkRange("--clients", clients, 1, CLIENTS_MAX);
         checkRange("--keys", keys, 1, KEYS_MAX);
         if (model.makesKeyspaces()) {
-            rejectOptions(
-                    "with '--model " + model + "'",
-                    "--check",
-                    "--history",
-                    "--overload",
-                    "--keyspaces");
+            String task = "with '--model " + model + "'";
+            rejectOptions(task, "--check", "--history", "--overload", "--keyspaces");
             if (isGiven("--keyspace"))
                 throw usageError("'--model " + model + "' makes a keyspace of its own");
         }
@@ -193,7 +194,10 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         if (history.isPresent()) {
             for (String name : names) createFile(historyOf(name));
         }
-        return runWorkload(client, names, streams);
+        WorkloadRun.Settings settings = settings(client, names.size());
+        return model.makesKeyspaces()
+                ? runInNewKeyspaces(client, settings, streams)
+                : runRounds(client, names, settings, streams);
     }
 
     private Path historyOf(String keyspace) {
@@ -201,39 +205,83 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         return keyspaces.areNamed() ? Path.of(file + "." + keyspace) : file;
     }
 
-    private int runWorkload(KvClient client, List<String> names, Streams streams)
-            throws IOException {
+    private WorkloadRun.Settings settings(KvClient client, int keyspaceCount) {
         var random = new SplittableRandom();
-        String prefix = "verify/" + HexFormat.of().toHexDigits(random.nextLong()) + "/";
-        var settings =
-                new WorkloadRun.Settings(
-                        ClusterView.addresses(client, globals().endpoints()),
-                        prefix,
-                        clients,
-                        keys,
-                        Duration.ofSeconds(seconds),
-                        model,
-                        seed.orElseGet(() -> random.nextLong(SEEDS)),
-                        overloads ? Load.OVERLOAD : Load.NORMAL,
-                        WorkloadRun.OPERATIONS_MAX / names.size());
-        if (model.makesKeyspaces())
-            return OneRoundVerification.run(this, client, settings, streams);
-        var rounds = new ParallelRounds(names.stream().map(client::keyspace).toList(), settings);
-        interruption().onInterrupt(rounds::stop, globals().timeout().plus(CHECK_TIMEOUT));
-        List<CompletableFuture<WorkloadRounds.Last>> last;
-        try (var _ = ProgressLine.show(streams, "verify", rounds::soFar)) {
-            last = rounds.run();
+        return new WorkloadRun.Settings(
+                ClusterView.addresses(client, globals().endpoints()),
+                "verify/" + HexFormat.of().toHexDigits(random.nextLong()) + "/",
+                clients,
+                keys,
+                Duration.ofSeconds(seconds),
+                model,
+                seed.orElseGet(() -> random.nextLong(SEEDS)),
+                overloads ? Load.OVERLOAD : Load.NORMAL,
+                WorkloadRun.OPERATIONS_MAX / keyspaceCount);
+    }
+
+    /** Runs a workload with a progress line, and lets Ctrl-C stop it. */
+    private <T> T supervise(Supplier<T> run, Runnable stop, LongSupplier soFar, Streams streams) {
+        interruption().onInterrupt(stop, globals().timeout().plus(CHECK_TIMEOUT));
+        try (var _ = ProgressLine.show(streams, "verify", soFar)) {
+            return run.get();
         }
+    }
+
+    private int runInNewKeyspaces(KvClient client, WorkloadRun.Settings settings, Streams streams)
+            throws IOException {
+        String keyspace = String.join("-", settings.prefix().split("/"));
+        WorkloadDriver<List<Finding>> run =
+                model == Model.QUORUM
+                        ? new QuorumWorkloadRun(client, keyspace, settings)
+                        : new TxnWorkloadRun(client, keyspace, settings);
+        List<Finding> findings;
+        try {
+            findings = supervise(run::run, run::stop, run::soFar, streams);
+        } finally {
+            for (var left : run.leftBehind().entrySet()) {
+                String advice = "; run 'kvctl keyspace delete " + left.getKey() + "'";
+                warn(ErrorMessages.cause(left.getValue()) + advice, streams);
+            }
+        }
+        var verdicts = new VerdictPrinter(findings, Anomaly::operations);
+        if (wantsJson()) {
+            Json json = verdicts.beginJson(model).field("seed", settings.seed());
+            verdicts.checks(json.field("recorded", run.soFar()).field("failed", run.failures()));
+            streams.line(json.end().toString());
+        } else {
+            int members = settings.addresses().size();
+            streams.line(
+                    "%s operations by %s clients at %s members, and %s failures; seed %s%n"
+                            .formatted(
+                                    run.soFar(),
+                                    clients,
+                                    members,
+                                    run.failures(),
+                                    settings.seed()));
+            verdicts.print(streams);
+        }
+        return verdicts.exitCode();
+    }
+
+    private int runRounds(
+            KvClient client, List<String> names, WorkloadRun.Settings settings, Streams streams)
+            throws IOException {
+        var all =
+                names.stream()
+                        .map(name -> new WorkloadRounds(client.keyspace(name), settings))
+                        .toList();
+        Runnable stop = () -> all.forEach(WorkloadRounds::stop);
+        LongSupplier soFar = () -> all.stream().mapToLong(WorkloadRounds::soFar).sum();
+        var last = supervise(() -> WorkloadRounds.runAll(all), stop, soFar, streams);
         int code = ExitCode.DONE;
         for (int i = 0; i < names.size(); i++) {
             if (last.get(i).isCompletedExceptionally()) continue;
             if (i > 0 && !wantsJson()) streams.line("");
-            int its = conclude(names.get(i), settings, last.get(i).join(), streams);
+            int its = conclude(names.get(i), settings.prefix(), last.get(i).join(), streams);
             if (code == ExitCode.DONE || its == ExitCode.VIOLATED) code = its;
         }
-        for (String address : rounds.unread()) {
-            streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
-        }
+        var unread = all.stream().flatMap(rounds -> rounds.unread().stream()).distinct();
+        unread.forEach(address -> warn(address + " did not answer the last reads", streams));
         // Throw the error of a round that could not begin, unless a guarantee was violated, which
         // matters more.
         if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
@@ -241,73 +289,45 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     /** Reports on one keyspace, and returns its exit code. */
-    private int conclude(
-            String keyspace,
-            WorkloadRun.Settings settings,
-            WorkloadRounds.Last last,
-            Streams streams)
+    private int conclude(String keyspace, String prefix, WorkloadRounds.Last last, Streams streams)
             throws IOException {
-        WorkloadRun run = last.run();
         History seen = last.seen();
-        run.leftBehind().ifPresent(why -> reportLeftBehind(settings.prefix(), why, streams));
+        for (KvException why : last.run().leftBehind().values()) {
+            String left = "the keys under " + prefix + " could not be deleted (" + why.getMessage();
+            long minutes = WorkloadRun.LEFT_BEHIND.toMinutes();
+            warn(left + "); the cluster deletes them within " + minutes + " minutes", streams);
+        }
         boolean isLost = history.isPresent() && !saveHistory(keyspace, seen, streams);
-        var source = new VerifyReport.Source.Recorded(settings, last);
         Optional<String> named = Optional.of(keyspace).filter(_ -> keyspaces.areNamed());
-        int code = report(named, source, seen, last.findings(), run.whyInconclusive(seen), streams);
+        int code = print(VerifyReport.ofRun(named, last), streams);
         if (code != ExitCode.DONE && history.isEmpty()) saveHistory(keyspace, seen, streams);
         return isLost && code == ExitCode.DONE ? ExitCode.BROKEN_STREAM : code;
     }
 
-    private static void reportLeftBehind(String prefix, KvException why, Streams streams) {
-        streams.err()
-                .println(
-                        "kvctl verify: the keys under "
-                                + prefix
-                                + " could not be deleted ("
-                                + why.getMessage()
-                                + "); the cluster deletes them within "
-                                + WorkloadRun.LEFT_BEHIND.toMinutes()
-                                + " minutes.");
-    }
-
     private int checkFile(Path file, Streams streams) throws IOException {
         History seen = readHistory(file, streams);
-        List<Finding> findings;
+        VerifyReport report;
         try {
-            findings = Finding.of(seen, model);
+            report = VerifyReport.ofFile(file, seen, model);
         } catch (IllegalArgumentException invalid) {
             throw usageError("the history cannot be checked: " + invalid.getMessage());
         }
-        var source = new VerifyReport.Source.Saved(file);
-        return report(
-                Optional.empty(),
-                source,
-                seen,
-                findings,
-                WorkloadRun.whyInconclusiveOf(seen),
-                streams);
+        return print(report, streams);
     }
 
-    private int report(
-            Optional<String> keyspace,
-            VerifyReport.Source source,
-            History seen,
-            List<Finding> found,
-            Optional<String> weakness,
-            Streams streams)
-            throws IOException {
-        if (seen.operations().stream().noneMatch(operation -> operation.isOk())) {
-            streams.err()
-                    .println(
-                            "kvctl verify: no request was answered, so there is nothing to check.");
+    /** Prints a report, and returns its exit code. */
+    private int print(VerifyReport report, Streams streams) throws IOException {
+        if (report.history().operations().stream().noneMatch(Operation::isOk)) {
+            warn("no request was answered, so there is nothing to check", streams);
             return ExitCode.UNREACHABLE;
         }
-        List<Finding> findings =
-                found.stream().map(each -> weakness.map(each::weakened).orElse(each)).toList();
-        var report = new VerifyReport(keyspace, source, seen, model, findings);
         if (wantsJson()) streams.line(report.json());
         else report.print(streams);
         return report.verdicts().exitCode();
+    }
+
+    private static void warn(String text, Streams streams) {
+        streams.err().println("kvctl verify: " + text + ".");
     }
 
     private History readHistory(Path file, Streams streams) throws IOException {
@@ -316,7 +336,9 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
             var lines = new WholeLines(in);
             var text = new InputStreamReader(lines, StandardCharsets.UTF_8.newDecoder());
             History seen = HistoryText.read(new BufferedReader(text));
-            lines.leftOut().ifPresent(line -> reportCutLine(line, streams));
+            String why = "it has no line end, so it may be cut. If it is whole, add one";
+            lines.leftOut()
+                    .ifPresent(line -> warn("line " + line + " is not checked: " + why, streams));
             return seen;
         } catch (NoSuchFileException gone) {
             throw usageError("there is no file " + file);
@@ -330,12 +352,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         }
     }
 
-    private static void reportCutLine(int line, Streams streams) {
-        String why = "it has no line end, so it may be cut. If it is whole, add one.";
-        streams.err().println("kvctl verify: line " + line + " is not checked: " + why);
-    }
-
-    /** Creates the file before the work begins, so that a wrong path fails at once. */
+    /** Creates the history file before the workload runs, so that a wrong path fails at once. */
     private void createFile(Path file) throws IOException {
         try {
             Files.createFile(file);
@@ -355,22 +372,21 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Saves the history, and returns whether that worked. A failed run saves it even without {@code
-     * --history}, because the next run may not find the same fault. If it cannot be saved, the
-     * verdict stays.
+     * Saves the history, and returns whether that worked. A run that did not pass is saved even
+     * without {@code --history}, because the next run may not find the same fault.
      */
     private boolean saveHistory(String keyspace, History seen, Streams streams) {
-        String record = "kvctl verify: the record of all answers ";
+        String record = "the record of all answers ";
         try {
             Path file =
                     history.isPresent()
                             ? historyOf(keyspace)
                             : Files.createTempFile("kvctl-verify-", ".history");
             write(seen, file);
-            if (history.isEmpty()) streams.err().println(record + "is saved in " + file + ".");
+            if (history.isEmpty()) warn(record + "is saved in " + file, streams);
             return true;
         } catch (IOException notSaved) {
-            streams.err().println(record + "is lost: " + FileErrors.message(notSaved) + ".");
+            warn(record + "is lost: " + FileErrors.message(notSaved), streams);
             return false;
         }
     }

@@ -1,42 +1,64 @@
 package io.quorate.cli.verify;
 
+import static java.util.Comparator.comparingLong;
+
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
+import io.quorate.verify.Anomaly;
 import io.quorate.verify.History;
+import io.quorate.verify.Operation;
+import io.quorate.verify.Outcome;
+import io.quorate.verify.Response;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /**
- * What {@code kvctl verify} prints.
+ * What {@code kvctl verify} prints about one history.
  *
- * @param keyspace its name, if the command tests several
- * @param findings of each checker
+ * @param keyspace the keyspace's name, if the command tests several
+ * @param round the round that recorded the history; empty if the history is from a file
  */
 record VerifyReport(
+        String heading,
         Optional<String> keyspace,
-        Source source,
+        Optional<WorkloadRounds.Last> round,
         History history,
         Model model,
         List<Finding> findings) {
 
-    /** The origin of a history. */
-    sealed interface Source {
+    static VerifyReport ofRun(Optional<String> keyspace, WorkloadRounds.Last round) {
+        WorkloadRun.Settings settings = round.run().settings;
+        History seen = round.seen();
+        String heading =
+                "%s operations by %s clients on %s keys at %s members, held to %s; seed %s"
+                        .formatted(
+                                seen.size(),
+                                settings.clients(),
+                                settings.keys(),
+                                settings.addresses().size(),
+                                settings.model(),
+                                settings.seed());
+        var findings = Finding.weakened(round.findings(), round.run().whyInconclusive(seen));
+        return new VerifyReport(
+                heading, keyspace, Optional.of(round), seen, settings.model(), findings);
+    }
 
-        /** A history that this command has just recorded. */
-        record Recorded(WorkloadRun.Settings settings, WorkloadRounds.Last round)
-                implements Source {}
-
-        /** A history that was read from a file. */
-        record Saved(Path file) implements Source {}
+    /** Checks a saved history. Throws {@link IllegalArgumentException} if a checker cannot. */
+    static VerifyReport ofFile(Path file, History seen, Model model) {
+        String heading = file + ": " + seen.size() + " operations, held to " + model;
+        var findings =
+                Finding.weakened(Finding.of(seen, model), WorkloadRun.whyInconclusiveOf(seen));
+        return new VerifyReport(heading, Optional.empty(), Optional.empty(), seen, model, findings);
     }
 
     void print(Streams streams) throws Streams.BrokenStream {
-        streams.line(keyspace.map(name -> "keyspace " + name + ": ").orElse("") + heading());
+        streams.line(keyspace.map(name -> "keyspace " + name + ": ").orElse("") + heading);
         var table = new Table("OPERATION", "OK", "FAILED", "UNKNOWN", "P50 MS", "P99 MS", "MAX MS");
         for (OperationStats stats : OperationStats.of(history)) {
             table.row(
@@ -50,64 +72,32 @@ record VerifyReport(
                     millis(stats.millisAt(100)));
         }
         table.print(streams);
-        if (source instanceof Source.Recorded recorded) {
-            streams.line("reads answered by " + readsByNode(recorded.round().run()));
-            if (recorded.round().number() > 1) streams.line(earlier(recorded.round()));
-        }
+        if (round.isPresent()) print(round.get(), streams);
         streams.line("");
         verdicts().print(streams);
     }
 
-    private String heading() {
-        return switch (source) {
-            case Source.Saved(Path file) ->
-                    file + ": " + history.size() + " operations, held to " + model;
-            case Source.Recorded(WorkloadRun.Settings settings, WorkloadRounds.Last _) ->
-                    String.format(
-                            Locale.ROOT,
-                            "%d operations by %d clients on %d keys at %d members, held to %s; seed"
-                                    + " %d",
-                            history.size(),
-                            settings.clients(),
-                            settings.keys(),
-                            settings.addresses().size(),
-                            model,
-                            settings.seed());
-        };
-    }
-
-    private static String earlier(WorkloadRounds.Last round) {
-        return "this was round "
-                + round.number()
-                + "; all guarantees held in the "
-                + round.earlierOperations()
-                + " operations before it";
-    }
-
-    private static String readsByNode(WorkloadRun run) {
-        return run.readsByNode().entrySet().stream()
-                .map(node -> node.getKey() + ": " + node.getValue())
-                .collect(Collectors.joining(", "));
+    private static void print(WorkloadRounds.Last last, Streams streams)
+            throws Streams.BrokenStream {
+        var reads = new StringJoiner(", ", "reads answered by ", "");
+        last.run().readsByNode().forEach((node, count) -> reads.add(node + ": " + count));
+        streams.line(reads.toString());
+        String earlier = "this was round %s; all guarantees held in the %s operations before it";
+        if (last.number() > 1)
+            streams.line(earlier.formatted(last.number(), last.earlierOperations()));
     }
 
     private static String millis(double millis) {
         return String.format(Locale.ROOT, "%.1f", millis);
     }
 
-    private boolean holds() {
-        return Finding.worst(findings).holds();
-    }
-
     String json() {
-        var json = new Json().object().field("holds", holds()).field("model", model.toString());
-        if (source
-                instanceof
-                Source.Recorded(WorkloadRun.Settings settings, WorkloadRounds.Last round)) {
-            json.field("seed", settings.seed())
-                    .field("clients", settings.clients())
-                    .field("keys", settings.keys())
-                    .object("reads_by_node");
-            round.run().readsByNode().forEach(json::field);
+        Json json = verdicts().beginJson(model);
+        if (round.isPresent()) {
+            WorkloadRun run = round.get().run();
+            json.field("seed", run.settings.seed()).field("clients", run.settings.clients());
+            json.field("keys", run.settings.keys()).object("reads_by_node");
+            run.readsByNode().forEach(json::field);
             json.end();
         }
         json.list("operations");
@@ -125,15 +115,47 @@ record VerifyReport(
                     .end();
         }
         verdicts().checks(json.endList());
-        if (source instanceof Source.Recorded(WorkloadRun.Settings _, WorkloadRounds.Last round)) {
-            json.field("round", round.number())
-                    .field("earlier_operations", round.earlierOperations());
-        }
+        round.ifPresent(last -> json.field("round", last.number()));
+        round.ifPresent(last -> json.field("earlier_operations", last.earlierOperations()));
         keyspace.ifPresent(name -> json.field("keyspace", name));
         return json.end().toString();
     }
 
     VerdictPrinter verdicts() {
-        return new VerdictPrinter(findings, anomaly -> AnomalyExcerpt.of(anomaly, history));
+        return new VerdictPrinter(findings, this::excerpt);
+    }
+
+    /**
+     * The operations to show with an anomaly, in the order in which they began: those that the
+     * checker names and, for each of their reads, the write of the value and the last write that
+     * was acknowledged before the read.
+     */
+    private List<Operation> excerpt(Anomaly anomaly) {
+        var shown = new TreeMap<Integer, Operation>();
+        for (Operation named : anomaly.operations()) {
+            shown.put(named.id(), named);
+            if (!(named.outcome() instanceof Outcome.Ok(Response.Found found, _))) continue;
+            List<Operation> writes = writesOf(named.invocation().onlyKey().orElse(""));
+            writes.stream()
+                    .filter(
+                            write ->
+                                    write.invocation()
+                                            .writtenValue()
+                                            .equals(Optional.of(found.value())))
+                    .findFirst()
+                    .ifPresent(write -> shown.put(write.id(), write));
+            writes.stream()
+                    .filter(write -> write.precedes(named))
+                    .max(comparingLong(Operation::revision))
+                    .ifPresent(write -> shown.put(write.id(), write));
+        }
+        return shown.values().stream().sorted(comparingLong(Operation::invoked)).toList();
+    }
+
+    private List<Operation> writesOf(String key) {
+        return history.operations().stream()
+                .filter(Operation::mayHaveWritten)
+                .filter(write -> write.invocation().onlyKey().equals(Optional.of(key)))
+                .toList();
     }
 }

@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 
 /**
- * Tests a cluster for any time in bounded memory. When the history of a {@link WorkloadRun} is
- * full, the checkers check it, and a new run takes the rest of the time. One thread runs the
- * rounds.
+ * Tests one keyspace for any length of time in bounded memory. A round is one {@link WorkloadRun}.
+ * When its history is full, the checkers check it, and the next round begins.
  */
-public final class WorkloadRounds {
+final class WorkloadRounds {
 
-    /** The shortest round. A shorter one might see too little to decide anything. */
+    /** The shortest round: a shorter round might record too few operations to decide anything. */
     private static final Duration TIME_MIN = Duration.ofSeconds(2);
 
     /**
@@ -25,7 +26,7 @@ public final class WorkloadRounds {
      * @param number from 1
      * @param earlierOperations how many operations the earlier rounds had
      */
-    public record Last(
+    record Last(
             int number,
             long earlierOperations,
             WorkloadRun run,
@@ -39,20 +40,19 @@ public final class WorkloadRounds {
     private long earlierOperations;
     private volatile boolean isStopped;
 
-    /** The caller closes the client. */
-    public WorkloadRounds(KvClient client, WorkloadRun.Settings settings) {
+    WorkloadRounds(KvClient client, WorkloadRun.Settings settings) {
         this.client = client;
         this.settings = settings;
     }
 
     /** Ends the test early. May be called from any thread. */
-    public synchronized void stop() {
+    synchronized void stop() {
         isStopped = true;
         current.ifPresent(WorkloadRun::stop);
     }
 
     /** How many operations have begun. May be called from any thread. */
-    public synchronized long soFar() {
+    synchronized long soFar() {
         return earlierOperations + current.map(WorkloadRun::soFar).orElse(0L);
     }
 
@@ -61,7 +61,7 @@ public final class WorkloadRounds {
      *
      * @throws KvException if a round could not begin
      */
-    public Last run() throws InterruptedException {
+    Last run() {
         Duration left = settings.time();
         for (int number = 1; ; number++) {
             WorkloadRun run = next(settings.ofRound(number, left));
@@ -77,8 +77,32 @@ public final class WorkloadRounds {
         }
     }
 
+    /**
+     * Tests several keyspaces at the same time, and waits for all. Each has its own history,
+     * because the revisions of two groups cannot be compared. If a round cannot begin, all tests
+     * end early.
+     *
+     * @return a completed future for each keyspace: its last round, or why a round could not begin
+     */
+    static List<CompletableFuture<Last>> runAll(List<WorkloadRounds> all) {
+        try (var threads = Executors.newCachedThreadPool()) {
+            return all.stream()
+                    .map(one -> CompletableFuture.supplyAsync(() -> one.runOrStop(all), threads))
+                    .toList();
+        }
+    }
+
+    private Last runOrStop(List<WorkloadRounds> all) {
+        try {
+            return run();
+        } catch (RuntimeException failed) {
+            all.forEach(WorkloadRounds::stop);
+            throw failed;
+        }
+    }
+
     /** The members that did not answer the last reads of some round. */
-    public List<String> unread() {
+    List<String> unread() {
         return List.copyOf(unread);
     }
 

@@ -3,37 +3,38 @@ package io.quorate.cli.verify;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Keys;
+import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.Token;
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Outcome;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs concurrent clients against a cluster for a while, and records what they see. Failures are
  * part of the history. A write with an unknown outcome is recorded as never completed.
  */
-public final class WorkloadRun {
+public final class WorkloadRun extends WorkloadDriver<History> {
 
     /** By default a run ends after this many operations: about 200 MiB of history. */
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * A run also ends once its range reads have covered this many keys times its limit on
-     * operations. This bounds memory: a key takes about 300 bytes in the history and the checker,
-     * and half of that if it is absent.
+     * Limits the memory of range reads: a run also ends once they have covered this many keys for
+     * each operation that it may have. A key takes about 300 bytes in the history and the checker,
+     * or half of that if it is absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -43,11 +44,8 @@ public final class WorkloadRun {
     /** The most attempts to grant the run's lease, if their outcomes are unknown. */
     private static final int GRANTS_MAX = 3;
 
-    /**
-     * How long a client pauses after a failure, so that it does not repeat a request that is
-     * refused at once in a tight loop.
-     */
-    private static final long PAUSE_MILLIS = 20;
+    /** A client's pause after a failed request, so that it does not retry in a tight loop. */
+    private static final long PAUSE_NANOS = 20_000_000;
 
     /**
      * The settings of a run.
@@ -68,73 +66,53 @@ public final class WorkloadRun {
             Load load,
             int operationsMax) {
 
-        /** With normal load, and as many operations as fit into memory. */
-        public Settings(
-                List<String> addresses,
-                String prefix,
-                int clients,
-                int keys,
-                Duration time,
-                Model model,
-                long seed) {
-            this(addresses, prefix, clients, keys, time, model, seed, Load.NORMAL, OPERATIONS_MAX);
-        }
-
         /** The settings for one round of {@link WorkloadRounds}, with its own key prefix. */
         Settings ofRound(int round, Duration left) {
+            String own = prefix + round + "/";
             return new Settings(
-                    addresses,
-                    prefix + round + "/",
-                    clients,
-                    keys,
-                    left,
-                    model,
-                    seed,
-                    load,
-                    operationsMax);
+                    addresses, own, clients, keys, left, model, seed, load, operationsMax);
         }
     }
 
-    private final Settings settings;
     private final Runnable pace;
-    private final KvClient client;
+
     private final WorkloadRecorder recorder = new WorkloadRecorder();
     private final ListNames lists;
     private final List<String> unread = new ArrayList<>();
-    private final CountDownLatch stopped = new CountDownLatch(1);
-    private Map<String, Long> readsByNode = Map.of();
-    private Optional<KvException> leftBehind = Optional.empty();
-    private boolean hasReadLast;
-    private volatile boolean isFull;
-    private volatile Optional<Throwable> crash = Optional.empty();
 
-    /**
-     * @param client sends the requests that only the leader serves; the caller closes it
-     */
+    private Map<String, Long> readsByNode = Map.of();
+
+    private boolean hasReadLast;
+    private Optional<Throwable> crash = Optional.empty();
+
+    /** Prepares a run. The caller closes the client afterwards. */
     public WorkloadRun(KvClient client, Settings settings) {
         this(client, settings, () -> {});
     }
 
     /** Creates a run in which each client calls {@code pace}, which may block, before each step. */
     public WorkloadRun(KvClient client, Settings settings, Runnable pace) {
+        super(client.with(client.options().withConsistency(Consistency.LINEARIZABLE)), settings);
         this.pace = pace;
-        this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
-        this.settings = settings;
         // Fewer lists than registers, so that several clients append to the same list.
         this.lists = new ListNames(Math.max(1, settings.keys() / 2));
     }
 
-    /**
-     * Ends the run early, when the outstanding operations have ended. May be called from any
-     * thread.
-     */
-    public void stop() {
-        stopped.countDown();
-    }
-
-    /** How many operations have begun. May be called from any thread. */
+    @Override
     public long soFar() {
         return recorder.size();
+    }
+
+    @Override
+    boolean isFull() {
+        long pairs = recorder.ranges() * settings.keys();
+        return super.isFull() || pairs >= PAIRS_PER_OPERATION * settings.operationsMax();
+    }
+
+    /** Ends the client as a crash: a step must record its failures in the history, not throw. */
+    @Override
+    void onFailure(KvException failed) {
+        throw failed;
     }
 
     /** How many reads each member answered. */
@@ -147,14 +125,7 @@ public final class WorkloadRun {
         return List.copyOf(unread);
     }
 
-    /** Why the keys could not be deleted; empty if they were. */
-    public Optional<KvException> leftBehind() {
-        return leftBehind;
-    }
-
-    /**
-     * Grants the run's lease, and retries if a leader dies. A duplicate lease expires by itself.
-     */
+    /** Grants the lease of all keys. A retry is safe: a duplicate lease is unused, and expires. */
     private long grantLease() {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -165,12 +136,8 @@ public final class WorkloadRun {
         }
     }
 
-    /**
-     * Runs, and then deletes the keys.
-     *
-     * @throws KvException if the run could not begin
-     */
-    public History run() throws InterruptedException {
+    @Override
+    public History run() {
         long lease = grantLease();
         try (var members = new MemberClients(client, settings.addresses(), System.nanoTime())) {
             var executor = new OperationExecutor(settings.prefix(), lease);
@@ -184,84 +151,19 @@ public final class WorkloadRun {
         return recorder.history();
     }
 
-    private void load(MemberClients members, OperationExecutor executor)
-            throws InterruptedException {
-        long end = System.nanoTime() + settings.time().toNanos();
-        var seeds = new SplittableRandom(settings.seed());
-        List<Thread> threads = new ArrayList<>();
-        for (int number = 0; number < settings.clients(); number++) {
-            var generator =
-                    new OperationGenerator(
-                            number, seeds.split(), settings.keys(), lists, settings.model());
-            var caller =
-                    new WorkloadClient(
-                            number,
-                            settings.model(),
-                            client,
-                            members,
-                            executor,
-                            recorder,
-                            generator);
-            List<Runnable> scenarios = scenarios(number, executor);
-            threads.add(
-                    Thread.ofVirtual()
-                            .uncaughtExceptionHandler((_, why) -> crash = Optional.of(why))
-                            .start(() -> work(caller, scenarios, end)));
-        }
+    private void load(MemberClients members, OperationExecutor executor) {
         try (var flood = new OverloadGenerator()) {
-            if (settings.load() == Load.OVERLOAD) {
+            if (settings.load() == Load.OVERLOAD)
                 flood.start(settings.addresses(), client, executor);
-            }
-            for (Thread thread : threads) thread.join();
+            runClients((number, random) -> new Client(number - 1, random, members, executor)::step);
+        } catch (CompletionException crashed) {
+            crash = Optional.of(crashed.getCause());
         }
     }
 
     /**
-     * The scenarios (bursts and locking) that a client cycles through between its single requests.
-     * Each client starts at a different one.
-     */
-    private List<Runnable> scenarios(int number, OperationExecutor executor) {
-        int firstNumber = settings.clients() + 1 + number * BurstClient.SIZE;
-        var bursts = new BurstClient(firstNumber, client, executor, recorder, settings.load());
-        var locker = new LockClient(number, client, executor, recorder);
-        List<Runnable> all =
-                Arrays.asList(
-                        bursts::pipeline,
-                        locker::lockAndWrite,
-                        bursts::createExactlyOnce,
-                        bursts::pipelineExactlyOnce);
-        Collections.rotate(all, -number);
-        return all;
-    }
-
-    private boolean shouldContinue(long end) {
-        if (System.nanoTime() - end >= 0 || stopped.getCount() == 0) return false;
-        if (recorder.size() >= settings.operationsMax()) isFull = true;
-        long pairs = recorder.ranges() * settings.keys();
-        if (pairs >= PAIRS_PER_OPERATION * settings.operationsMax()) isFull = true;
-        return !isFull;
-    }
-
-    private void work(WorkloadClient caller, List<Runnable> scenarios, long end) {
-        try {
-            for (int turn = 1; shouldContinue(end); turn++) {
-                pace.run();
-                if (turn % (settings.load().singleRequests() + 1) == 0) {
-                    scenarios.getFirst().run();
-                    Collections.rotate(scenarios, -1);
-                    continue;
-                }
-                boolean isDone = caller.next() instanceof Outcome.Ok;
-                if (!isDone && stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) return;
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /**
-     * One more client reads all keys, so that the history also shows writes that no other client
-     * has read. Returns whether all reads were answered.
+     * Does the final reads, so that the history also shows the writes that no client has read.
+     * Returns whether all reads were answered.
      */
     private boolean read(KvClient from, List<Invocation> reads, OperationExecutor executor) {
         for (Invocation read : reads) {
@@ -296,22 +198,99 @@ public final class WorkloadRun {
         return hasWritten ? Optional.empty() : Optional.of("no write was acknowledged");
     }
 
-    /** Whether the clients stopped before the time was over, because the history was full. */
-    public boolean isFull() {
-        return isFull;
-    }
-
-    /**
-     * Ends the lease. That deletes all keys of the run, and makes the cluster refuse its late
-     * writes.
-     */
+    /** Revokes the lease, which deletes all keys of the run and fails its writes in flight. */
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);
             // Delete the keys of the lock's waiters too, since they have leases of their own.
             client.delete(Keys.prefix(Bytes.utf8(settings.prefix() + LockClient.LOCK)));
         } catch (KvException why) {
-            leftBehind = Optional.of(why);
+            leftBehind.put(settings.prefix(), why);
+        }
+    }
+
+    /**
+     * One client, on its own thread. It sends single requests, and now and then runs a scenario: a
+     * burst of writes, or writes under the lock. Its writes and its session reads form one session.
+     */
+    private final class Client {
+
+        private final int number;
+        private final MemberClients members;
+        private final OperationExecutor executor;
+        private final OperationGenerator generator;
+        private final List<Runnable> scenarios = new ArrayList<>();
+        private Token token = Token.NONE;
+        private long sequence;
+        private int steps;
+
+        /**
+         * Creates client {@code number} of the history, from 0. Its session is {@code number + 1}.
+         */
+        Client(
+                int number,
+                SplittableRandom random,
+                MemberClients members,
+                OperationExecutor executor) {
+            this.number = number;
+            this.members = members;
+            this.executor = executor;
+            generator =
+                    new OperationGenerator(
+                            number, random, settings.keys(), lists, settings.model());
+            int firstNumber = settings.clients() + 1 + number * BurstClient.SIZE;
+            var bursts = new BurstClient(firstNumber, client, executor, recorder, settings.load());
+            scenarios.add(bursts::pipeline);
+            scenarios.add(new LockClient(number, client, executor, recorder)::lockAndWrite);
+            scenarios.add(bursts::createExactlyOnce);
+            scenarios.add(bursts::pipelineExactlyOnce);
+            // Each client starts at a different scenario.
+            Collections.rotate(scenarios, -number);
+        }
+
+        void step() {
+            pace.run();
+            if (++steps % (settings.load().singleRequests() + 1) == 0) {
+                scenarios.getFirst().run();
+                Collections.rotate(scenarios, -1);
+                return;
+            }
+            Invocation next = generator.next();
+            Outcome outcome = next.isRead() ? readAtAnyMember(next) : write(next);
+            generator.record(next, outcome);
+            if (!(outcome instanceof Outcome.Ok)) LockSupport.parkNanos(PAUSE_NANOS);
+        }
+
+        private Outcome write(Invocation write) {
+            return settings.model().includesSessions()
+                    ? inSession(client, write)
+                    : withoutSession(client, write);
+        }
+
+        private Outcome readAtAnyMember(Invocation read) {
+            var member = members.pick(generator.below(members.size()), System.nanoTime());
+            Outcome outcome =
+                    switch (read.readLevel().orElseThrow()) {
+                        case LINEARIZABLE ->
+                                withoutSession(member.at(Consistency.LINEARIZABLE), read);
+                        case EVENTUAL -> withoutSession(member.at(Consistency.EVENTUAL), read);
+                        case SESSION -> inSession(member.client(), read);
+                    };
+            if (outcome instanceof Outcome.Fail) member.failed(System.nanoTime());
+            return outcome;
+        }
+
+        private Outcome withoutSession(Kv kv, Invocation invocation) {
+            int id = recorder.begin(number, invocation);
+            return recorder.end(id, executor.execute(kv, invocation));
+        }
+
+        private Outcome inSession(KvClient sender, Invocation invocation) {
+            var session = sender.session(token);
+            int id = recorder.begin(number, number + 1L, ++sequence, invocation);
+            Outcome outcome = executor.execute(session, invocation);
+            token = session.token();
+            return recorder.end(id, outcome);
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
  * {@code kvctl verify}: runs clients against a cluster, records their history, and has {@link
- * io.quorate.verify} check it. The workload must know neither picocli nor how kvctl prints.
+ * io.quorate.verify} check it. The workloads must know neither picocli nor how kvctl prints.
  *
- * <p>Start reading at {@code WorkloadRun}.
+ * <p>Start reading at {@code WorkloadDriver}, then {@code WorkloadRun}.
  */
 package io.quorate.cli.verify;

@@ -80,7 +80,9 @@ final class QuorumWorkloadRunTest {
         second.onResponse(first, patient(second.at(Consistency.EVENTUAL)).get(KEY).header().node());
         assertSame(first, second.client());
 
-        var caller = new QuorumWorkloadClient(2, 1, members, new SplittableRandom(1), _ -> {});
+        var caller =
+                new QuorumWorkloadClient(
+                        2, 1, members, new SplittableRandom(1), new AccessRecorder());
         while (second.client() == first) {
             assertTrue(cluster.revision.get() < 100, "the client stays with another member");
             try {
@@ -111,7 +113,15 @@ final class QuorumWorkloadRunTest {
     void aKeyspaceThatMayExistIsDeleted() {
         var settings =
                 new WorkloadRun.Settings(
-                        cluster.addresses(), "", 1, 1, Duration.ZERO, Model.QUORUM, 1);
+                        cluster.addresses(),
+                        "",
+                        1,
+                        1,
+                        Duration.ZERO,
+                        Model.QUORUM,
+                        1,
+                        Load.NORMAL,
+                        WorkloadRun.OPERATIONS_MAX);
         var run = new QuorumWorkloadRun(client, "verify-1", settings);
 
         assertThrows(OutcomeUnknownException.class, run::run);

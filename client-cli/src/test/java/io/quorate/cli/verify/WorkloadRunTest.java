@@ -43,13 +43,23 @@ final class WorkloadRunTest {
 
     private WorkloadRun run() {
         var addresses = List.of(cluster.member(1).address());
-        var settings = new WorkloadRun.Settings(addresses, "p/", 1, 1, Duration.ZERO, Model.ALL, 1);
+        var settings =
+                new WorkloadRun.Settings(
+                        addresses,
+                        "p/",
+                        1,
+                        1,
+                        Duration.ZERO,
+                        Model.ALL,
+                        1,
+                        Load.NORMAL,
+                        WorkloadRun.OPERATIONS_MAX);
         return new WorkloadRun(client, settings);
     }
 
     /** A leader that dies between two rounds must not cost the verdict. */
     @Test
-    void aRunAsksThreeTimesForItsLease() throws InterruptedException {
+    void aRunAsksThreeTimesForItsLease() {
         Behaviour lost = Behaviour.loseTrack();
         cluster.member(1).script(lost, lost);
         run().run();

@@ -68,7 +68,7 @@ final class WorkloadTest {
     }
 
     @Test
-    void aFenceThatStopsNothingEndsTheRounds() throws InterruptedException {
+    void aFenceThatStopsNothingEndsTheRounds() {
         WorkloadRounds.Last last =
                 new WorkloadRounds(client, settings(cluster.addresses(), 120)).run();
         assertEquals(List.of("fences of locks"), broken(last.seen()));
@@ -95,7 +95,7 @@ final class WorkloadTest {
 
     /** The run has no operations of its own, so only its last reads can ask the empty member. */
     @Test
-    void theLastReadsAskEachMemberAndNameThoseThatFail() throws InterruptedException {
+    void theLastReadsAskEachMemberAndNameThoseThatFail() {
         client.put(Bytes.utf8("earlier"), Bytes.EMPTY);
         try (var emptied = new FakeCluster(2)) {
             emptied.member(2).script(Behaviour.refuse(ErrorReason.INVALID));
@@ -123,7 +123,7 @@ final class WorkloadTest {
 
     /** 500 operations allow 2,000 pairs, and each range may show 200. */
     @Test
-    void rangesOverManyKeysFillAHistorySooner() throws InterruptedException {
+    void rangesOverManyKeysFillAHistorySooner() {
         var settings =
                 new WorkloadRun.Settings(
                         cluster.addresses(),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.cli.verify.Finding;
+import io.quorate.cli.verify.Load;
 import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.QuorumWorkloadRun;
 import io.quorate.cli.verify.WorkloadRun;
@@ -200,7 +201,16 @@ class QuorumIT {
     void allPromisesHoldThroughAPartitionAndWhenAllNodesAreKilled() {
         List<String> addresses = cluster.nodes().stream().map(KvdNode::clientAddress).toList();
         var settings =
-                new WorkloadRun.Settings(addresses, "", 8, 8, Duration.ofHours(1), Model.QUORUM, 1);
+                new WorkloadRun.Settings(
+                        addresses,
+                        "",
+                        8,
+                        8,
+                        Duration.ofHours(1),
+                        Model.QUORUM,
+                        1,
+                        Load.NORMAL,
+                        WorkloadRun.OPERATIONS_MAX);
         var run = new QuorumWorkloadRun(client, "struck", settings);
         var findings = CompletableFuture.supplyAsync(run::run, Thread::startVirtualThread);
         try {

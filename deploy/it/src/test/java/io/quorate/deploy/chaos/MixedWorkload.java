@@ -1,6 +1,7 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.cli.verify.Finding;
+import io.quorate.cli.verify.Load;
 import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.WorkloadRun;
 import io.quorate.client.KvClient;
@@ -36,7 +37,15 @@ final class MixedWorkload {
         var options = client.options().withKeyspace(keyspace).withTimeout(TIMEOUT);
         var settings =
                 new WorkloadRun.Settings(
-                        addresses, "mixed/", CLIENTS, KEYS, LONGER_THAN_ANY, Model.ALL, seed);
+                        addresses,
+                        "mixed/",
+                        CLIENTS,
+                        KEYS,
+                        LONGER_THAN_ANY,
+                        Model.ALL,
+                        seed,
+                        Load.NORMAL,
+                        WorkloadRun.OPERATIONS_MAX);
         run = new WorkloadRun(client.with(options), settings, LoadThrottle::pauseIfThrottled);
         seen = CompletableFuture.supplyAsync(() -> history(run), Thread.ofVirtual()::start);
     }
@@ -49,8 +58,6 @@ final class MixedWorkload {
             } catch (KvException why) {
                 boolean mayBegin = run.soFar() == 0 && why.reason().mayPass();
                 if (!mayBegin || attempt == START_ATTEMPTS_MAX) throw why;
-            } catch (InterruptedException interrupted) {
-                throw new AssertionError("interrupted while clients worked", interrupted);
             }
         }
     }

@@ -10,12 +10,17 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.random.RandomGenerator;
 
-/** A workload that makes its own keyspaces, loads them once, checks them, and deletes them. */
-public abstract class OneRoundRun {
+/**
+ * What all workloads of {@code kvctl verify} share: concurrent clients that run until the time is
+ * over, the history is full, or somebody calls {@link #stop}.
+ *
+ * @param <R> the result of a run
+ */
+public abstract class WorkloadDriver<R> {
 
     /** The pause of a client after a failure. */
     private static final long PAUSE_NANOS = 100_000_000;
@@ -24,72 +29,87 @@ public abstract class OneRoundRun {
     interface ClientFactory {
 
         /**
-         * Returns what one client does in each turn, which may throw a {@link KvException}.
+         * Returns one step of a client, which the driver runs again and again.
          *
          * @param number the client's number, from 1
          */
-        Runnable create(int number, RandomGenerator random);
+        Runnable create(int number, SplittableRandom random);
     }
 
     final KvClient client;
     final WorkloadRun.Settings settings;
+    final Map<String, KvException> leftBehind = new TreeMap<>();
     private final AtomicLong failures = new AtomicLong();
-    private final Map<String, KvException> leftBehind = new TreeMap<>();
+
     private volatile boolean isStopped;
 
-    OneRoundRun(KvClient client, WorkloadRun.Settings settings) {
+    WorkloadDriver(KvClient client, WorkloadRun.Settings settings) {
         this.client = client;
         this.settings = settings;
     }
 
     /**
-     * Runs the workload, and returns a finding for each guarantee.
+     * Runs the workload, and then deletes its keys or keyspaces.
      *
      * @throws KvException if the run could not begin
      */
-    public abstract List<Finding> run();
+    public abstract R run();
 
-    /** How many operations are recorded. */
+    /** How many operations the history has so far. May be called from any thread. */
     public abstract long soFar();
 
-    /** Ends the run early. */
+    /** Ends the run early, once the operations in flight have ended. Any thread may call it. */
     public void stop() {
         isStopped = true;
     }
 
-    /** How many operations were not done, or have an unknown outcome. */
-    public long failures() {
+    /** How many steps of clients threw a {@link KvException}. */
+    long failures() {
         return failures.get();
     }
 
-    /** For each keyspace that could not be deleted, why not. */
-    public Map<String, KvException> leftBehind() {
+    /** The keyspaces or key prefixes that could not be deleted, each with the error. */
+    Map<String, KvException> leftBehind() {
         return leftBehind;
     }
 
-    /** Runs each client on its own thread, until the time is over or the history is full. */
+    /** Whether the history has reached its size limit, which ends the clients. */
+    boolean isFull() {
+        return soFar() >= settings.operationsMax();
+    }
+
+    /**
+     * Runs each client on its own thread, and waits until all have ended.
+     *
+     * @throws CompletionException if a client has crashed
+     */
     final void runClients(ClientFactory factory) {
         long end = System.nanoTime() + settings.time().toNanos();
         var seeds = new SplittableRandom(settings.seed());
         List<CompletableFuture<Void>> clients = new ArrayList<>();
         for (int number = 1; number <= settings.clients(); number++) {
-            Runnable turn = factory.create(number, seeds.split());
+            Runnable step = factory.create(number, seeds.split());
             clients.add(
                     CompletableFuture.runAsync(
-                            () -> repeat(turn, end), Thread::startVirtualThread));
+                            () -> repeat(step, end), Thread::startVirtualThread));
         }
-        clients.forEach(CompletableFuture::join);
+        CompletableFuture.allOf(clients.toArray(CompletableFuture<?>[]::new)).join();
     }
 
-    private void repeat(Runnable turn, long end) {
-        while (!isStopped && System.nanoTime() - end < 0 && soFar() < settings.operationsMax()) {
+    private void repeat(Runnable step, long end) {
+        while (!isStopped && System.nanoTime() - end < 0 && !isFull()) {
             try {
-                turn.run();
+                step.run();
             } catch (KvException failed) {
-                failures.incrementAndGet();
-                LockSupport.parkNanos(PAUSE_NANOS);
+                onFailure(failed);
             }
         }
+    }
+
+    /** Counts a failed step, and pauses its client. */
+    void onFailure(KvException failed) {
+        failures.incrementAndGet();
+        LockSupport.parkNanos(PAUSE_NANOS);
     }
 
     /** Deletes a keyspace if it exists, or adds it to {@link #leftBehind()}. */
