@@ -36,7 +36,7 @@ public record History(List<Operation> operations) {
         }
     }
 
-    /** A client may go on after an unknown outcome, because it no longer waits for a response. */
+    /** Whether a client began {@code next} while it still waited for {@code previous}. */
     private static boolean isOutstanding(Operation previous, Operation next) {
         return previous.isUnknown()
                 ? previous.endedNanos() == Operation.NEVER

@@ -73,10 +73,8 @@ public final class HistoryText {
         var line = new Tokens.Writer();
         line.word("e").number(operation.id()).number(operation.endedNanos());
         switch (operation.outcome()) {
-            case Outcome.Ok(Response response, long revision) -> {
-                line.word("ok").number(revision);
-                OperationText.write(response, line);
-            }
+            case Outcome.Ok ok ->
+                    OperationText.write(ok.response(), line.word("ok").number(ok.revision()));
             case Outcome.Fail fail -> line.word("fail");
             case Outcome.Unknown unknown -> line.word("unknown");
         }
@@ -100,7 +98,7 @@ public final class HistoryText {
                 number++;
                 parser.line(new Tokens.Reader(line));
             }
-            return parser.history();
+            return new History(parser.operations);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalArgumentException e) {
@@ -159,10 +157,6 @@ public final class HistoryText {
                 case "unknown" -> new Outcome.Unknown();
                 default -> throw new IllegalArgumentException("no outcome is called " + word);
             };
-        }
-
-        History history() {
-            return new History(operations);
         }
     }
 }

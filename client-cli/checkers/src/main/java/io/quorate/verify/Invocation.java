@@ -81,8 +81,7 @@ public sealed interface Invocation {
             case ReadList read -> Optional.of(read.key());
             case Add add -> Optional.of(add.key());
             case ReadCounter read -> Optional.of(read.key());
-            case Range range -> Optional.empty();
-            case Transaction transaction -> Optional.empty();
+            case Range _, Transaction _ -> Optional.empty();
         };
     }
 
@@ -93,12 +92,7 @@ public sealed interface Invocation {
             case ReadList read -> Optional.of(read.level());
             case ReadCounter read -> Optional.of(read.level());
             case Range range -> Optional.of(range.level());
-            case Put put -> Optional.empty();
-            case Delete delete -> Optional.empty();
-            case PutIf putIf -> Optional.empty();
-            case Append append -> Optional.empty();
-            case Add add -> Optional.empty();
-            case Transaction transaction -> Optional.empty();
+            case Put _, Delete _, PutIf _, Append _, Add _, Transaction _ -> Optional.empty();
         };
     }
 

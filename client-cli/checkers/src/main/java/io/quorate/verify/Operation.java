@@ -53,17 +53,9 @@ public record Operation(
             Invocation invocation,
             long event,
             long nanos) {
+        var unknown = new Outcome.Unknown();
         return new Operation(
-                id,
-                client,
-                session,
-                sequence,
-                invocation,
-                event,
-                NEVER,
-                nanos,
-                NEVER,
-                new Outcome.Unknown());
+                id, client, session, sequence, invocation, event, NEVER, nanos, NEVER, unknown);
     }
 
     /** This operation with the outcome that its client saw at an event of the history. */
@@ -80,9 +72,7 @@ public record Operation(
 
     /** The response, if the operation succeeded. */
     public Optional<Response> response() {
-        return outcome instanceof Outcome.Ok(Response response, long revision)
-                ? Optional.of(response)
-                : Optional.empty();
+        return outcome instanceof Outcome.Ok ok ? Optional.of(ok.response()) : Optional.empty();
     }
 
     /** The revision in its response; 0 if there is none. */

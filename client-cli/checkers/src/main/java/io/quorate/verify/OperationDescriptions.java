@@ -2,6 +2,7 @@ package io.quorate.verify;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats operations as human-readable text, to explain anomalies. */
 final class OperationDescriptions {
@@ -12,19 +13,13 @@ final class OperationDescriptions {
     private OperationDescriptions() {}
 
     static String of(Operation operation) {
-        String when =
-                " ["
-                        + operation.invokedNanos()
-                        + " .. "
-                        + (operation.completed() == Operation.NEVER ? "" : operation.endedNanos())
-                        + "]";
-        return "client "
-                + operation.client()
-                + ": "
-                + of(operation.invocation())
-                + " -> "
-                + of(operation.outcome())
-                + when;
+        String what = of(operation.invocation()) + " -> " + of(operation.outcome());
+        String end =
+                operation.completed() == Operation.NEVER
+                        ? ""
+                        : Long.toString(operation.endedNanos());
+        return "client %s: %s [%s .. %s]"
+                .formatted(operation.client(), what, operation.invokedNanos(), end);
     }
 
     private static String of(Outcome outcome) {
@@ -52,9 +47,7 @@ final class OperationDescriptions {
             case Invocation.Range(String start, String end, Level level) ->
                     "range " + start + " .. " + end + of(level);
             case Invocation.Transaction(List<Invocation> steps) ->
-                    steps.stream()
-                            .map(OperationDescriptions::of)
-                            .collect(Collectors.joining("; ", "{", "}"));
+                    braced(steps.stream().map(OperationDescriptions::of));
         };
     }
 
@@ -89,19 +82,18 @@ final class OperationDescriptions {
                             .map(pair -> pair.key() + " = " + pair.value())
                             .collect(Collectors.joining(", ", "{", "}"));
             case Response.Each(List<Response> steps) ->
-                    steps.stream()
-                            .map(OperationDescriptions::of)
-                            .collect(Collectors.joining("; ", "{", "}"));
+                    braced(steps.stream().map(OperationDescriptions::of));
         };
     }
 
-    static String of(List<String> elements) {
+    private static String braced(Stream<String> steps) {
+        return steps.collect(Collectors.joining("; ", "{", "}"));
+    }
+
+    private static String of(List<String> elements) {
         int hidden = elements.size() - ELEMENTS_MAX;
         if (hidden <= 0) return elements.toString();
-        return "["
-                + hidden
-                + " more, "
-                + String.join(", ", elements.subList(hidden, elements.size()))
-                + "]";
+        List<String> shown = elements.subList(hidden, elements.size());
+        return "[" + hidden + " more, " + String.join(", ", shown) + "]";
     }
 }

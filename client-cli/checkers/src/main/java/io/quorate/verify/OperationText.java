@@ -26,9 +26,8 @@ final class OperationText {
             case Invocation.Add(String key, long delta) -> line.word("add").text(key).number(delta);
             case Invocation.ReadCounter(String key, Level level) ->
                     read(line, "counter", key, level);
-            case Invocation.Range(String start, String end, Level level) -> {
-                line.word("range").text(start).text(end).word(word(level));
-            }
+            case Invocation.Range(String start, String end, Level level) ->
+                    line.word("range").text(start).text(end).word(word(level));
             case Invocation.Transaction(List<Invocation> steps) -> {
                 line.word("transaction").number(steps.size());
                 for (Invocation step : steps) write(step, line);

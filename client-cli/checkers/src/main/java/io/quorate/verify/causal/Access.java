@@ -1,5 +1,7 @@
 package io.quorate.verify.causal;
 
+import io.quorate.verify.Anomaly;
+
 import java.util.List;
 
 /**
@@ -35,6 +37,10 @@ public record Access(
 
     boolean isRead() {
         return kind == Kind.GET;
+    }
+
+    Anomaly wrongRead(String why) {
+        return new Anomaly("wrong read", this + "\n" + why, List.of());
     }
 
     boolean isDoneBefore(long nanos) {

@@ -1,5 +1,9 @@
 package io.quorate.verify.causal;
 
+import static java.util.stream.Collectors.collectingAndThen;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import io.quorate.verify.Anomaly;
 import io.quorate.verify.Verdict;
 
@@ -11,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Checks each read against each {@link Promise}. The cost is quadratic in the number of operations
@@ -40,10 +43,7 @@ public final class CausalCheck {
         Map<String, Lineage> keys =
                 all.stream()
                         .collect(
-                                Collectors.groupingBy(
-                                        Access::key,
-                                        Collectors.collectingAndThen(
-                                                Collectors.toList(), Lineage::new)));
+                                groupingBy(Access::key, collectingAndThen(toList(), Lineage::new)));
         var check = new CausalCheck(copies);
         for (Access read : all) {
             if (!read.isRead()) continue;
@@ -90,7 +90,7 @@ public final class CausalCheck {
     private void note(Promise promise, Access read, Optional<String> wrong) {
         if (verdicts.get(promise) instanceof Verdict.Violated(List<Anomaly> all)
                 && all.size() == ANOMALIES_MAX) return;
-        var anomaly = wrong.map(why -> new Anomaly("wrong read", read + "\n" + why, List.of()));
-        verdicts.merge(promise, Verdict.of(1, anomaly.stream().toList()), Verdict::and);
+        Verdict verdict = Verdict.of(1, wrong.map(read::wrongRead).stream().toList());
+        verdicts.merge(promise, verdict, Verdict::and);
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.verify.causal;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import io.quorate.verify.Anomaly;
 import io.quorate.verify.Verdict;
 
@@ -10,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,23 +60,12 @@ public final class DataTypeCheck {
 
     private static Verdict check(Collection<Access> history, int copies, boolean isCounter) {
         List<Anomaly> anomalies = new ArrayList<>();
-        for (List<Access> ofKey :
-                history.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        Access::key, TreeMap::new, Collectors.toList()))
-                        .values()) {
+        var byKey = history.stream().collect(groupingBy(Access::key, TreeMap::new, toList()));
+        for (List<Access> ofKey : byKey.values()) {
             var check = new DataTypeCheck(ofKey, copies, isCounter);
             for (Access read : ofKey) {
-                if (read.isRead() && anomalies.size() < ANOMALIES_MAX)
-                    check.whyWrong(read)
-                            .ifPresent(
-                                    why ->
-                                            anomalies.add(
-                                                    new Anomaly(
-                                                            "wrong read",
-                                                            read + "\n" + why,
-                                                            List.of())));
+                if (!read.isRead() || anomalies.size() >= ANOMALIES_MAX) continue;
+                check.whyWrong(read).map(read::wrongRead).ifPresent(anomalies::add);
             }
         }
         return Verdict.of(history.stream().filter(Access::isRead).count(), anomalies);
@@ -93,17 +84,12 @@ public final class DataTypeCheck {
             if (sources.stream().allMatch(add -> isRemoved(add, read)))
                 return Optional.of(value + " was removed, after " + sources);
         }
-        return adds.stream()
-                .filter(add -> sees(read, add) && !shown.contains(add.value()))
-                .filter(
-                        add ->
-                                removalsOf(add)
-                                        .noneMatch(
-                                                removal ->
-                                                        maySee(removal, add)
-                                                                && maySee(read, removal)))
-                .findFirst()
-                .map(lost -> "it lacks " + lost);
+        for (Access add : adds) {
+            if (!sees(read, add) || shown.contains(add.value())) continue;
+            if (removalsOf(add).noneMatch(removal -> maySee(removal, add) && maySee(read, removal)))
+                return Optional.of("it lacks " + add);
+        }
+        return Optional.empty();
     }
 
     /**
@@ -128,11 +114,8 @@ public final class DataTypeCheck {
 
     private boolean isRemoved(Access add, Access read) {
         return removalsOf(add)
-                .anyMatch(
-                        removal ->
-                                sees(removal, add)
-                                        && sees(read, removal)
-                                        && !isOverruled(removal, read));
+                .filter(removal -> sees(removal, add) && sees(read, removal))
+                .anyMatch(removal -> !isOverruled(removal, read));
     }
 
     /**
@@ -141,15 +124,10 @@ public final class DataTypeCheck {
      * so may the state written by a second, concurrent delete.
      */
     private boolean isOverruled(Access delete, Access read) {
-        return isCounter
-                && Stream.concat(
-                                adds.stream(),
-                                removals.stream().filter(other -> !other.equals(delete)))
-                        .anyMatch(
-                                write ->
-                                        maySee(read, write)
-                                                && !sees(delete, write)
-                                                && !sees(write, delete));
+        if (!isCounter) return false;
+        return Stream.concat(adds.stream(), removals.stream().filter(it -> !it.equals(delete)))
+                .filter(write -> maySee(read, write))
+                .anyMatch(write -> !sees(delete, write) && !sees(write, delete));
     }
 
     private boolean sees(Access later, Access earlier) {

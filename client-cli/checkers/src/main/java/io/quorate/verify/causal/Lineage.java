@@ -15,9 +15,7 @@ final class Lineage {
     private final Map<String, Access> puts = new HashMap<>();
     private final Map<String, BitSet> ancestors = new HashMap<>();
 
-    /**
-     * @param accesses all accesses to the key, in the order in which they began
-     */
+    /** Takes all reads and writes of the key, in the order in which they began. */
     Lineage(List<Access> accesses) {
         this.accesses = accesses;
         for (Access access : accesses) {

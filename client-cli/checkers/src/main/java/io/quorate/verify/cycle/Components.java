@@ -6,13 +6,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Finds strongly connected components with Tarjan's algorithm (1972), without recursion. Within a
- * component, each transaction comes before every other one, so there is a cycle. Outside of
- * components there is none.
+ * Finds the strongly connected components of the dependency graph with Tarjan's algorithm (1972),
+ * without recursion. Every cycle lies within one component.
  */
 final class Components {
 
@@ -28,16 +28,8 @@ final class Components {
     private final List<List<Integer>> found = new ArrayList<>();
     private int counter;
 
-    private static final class Frame {
-        private final int number;
-        private final List<Dependency> edges;
-        private int next;
-
-        Frame(int number, List<Dependency> edges) {
-            this.number = number;
-            this.edges = edges;
-        }
-    }
+    /** One call of the recursive algorithm: a transaction, and its edges that are left to visit. */
+    private record Frame(int number, Iterator<Dependency> edges) {}
 
     private Components(Graph graph, Set<Kind> kinds) {
         this.graph = graph;
@@ -61,8 +53,8 @@ final class Components {
         enter(root);
         while (!frames.isEmpty()) {
             Frame frame = frames.peek();
-            if (frame.next < frame.edges.size()) {
-                int to = frame.edges.get(frame.next++).to();
+            if (frame.edges.hasNext()) {
+                int to = frame.edges.next().to();
                 if (index[to] == NEW) enter(to);
                 else if (isOnStack[to]) low[frame.number] = Math.min(low[frame.number], index[to]);
                 continue;
@@ -82,7 +74,7 @@ final class Components {
         counter++;
         stack.push(number);
         isOnStack[number] = true;
-        frames.push(new Frame(number, graph.from(number, kinds)));
+        frames.push(new Frame(number, graph.from(number, kinds).iterator()));
     }
 
     private void leave(int root) {

@@ -30,11 +30,6 @@ final class Cycles {
     /** How many dependencies of one component to try as the beginning of a cycle. */
     private static final int STARTS_MAX = 2_000;
 
-    private static final Set<Kind> WRITES = EnumSet.of(Kind.WRITE_WRITE);
-    private static final Set<Kind> INFORMATION = EnumSet.of(Kind.WRITE_WRITE, Kind.WRITE_READ);
-    private static final Set<Kind> DATA =
-            EnumSet.of(Kind.WRITE_WRITE, Kind.WRITE_READ, Kind.READ_WRITE);
-
     private final Graph graph;
     private final Set<Integer> covered = new HashSet<>();
     private final Map<String, Integer> reported = new TreeMap<>();
@@ -52,27 +47,18 @@ final class Cycles {
     }
 
     private void search(String suffix, Set<Kind> time) {
-        each(with(WRITES, time), Kind.WRITE_WRITE, with(WRITES, time), "G0: write cycle" + suffix);
-        each(
-                with(INFORMATION, time),
-                Kind.WRITE_READ,
-                with(INFORMATION, time),
-                "G1c: circular information flow" + suffix);
-        each(
-                with(DATA, time),
-                Kind.READ_WRITE,
-                with(INFORMATION, time),
-                "G-single: read skew" + suffix);
-        each(
-                with(DATA, time),
-                Kind.READ_WRITE,
-                with(DATA, time),
-                "G2: anti-dependency cycle" + suffix);
+        Set<Kind> writes = with(time, Kind.WRITE_WRITE);
+        Set<Kind> information = with(writes, Kind.WRITE_READ);
+        Set<Kind> all = with(information, Kind.READ_WRITE);
+        each(writes, Kind.WRITE_WRITE, writes, "G0: write cycle" + suffix);
+        each(information, Kind.WRITE_READ, information, "G1c: circular information flow" + suffix);
+        each(all, Kind.READ_WRITE, information, "G-single: read skew" + suffix);
+        each(all, Kind.READ_WRITE, all, "G2: anti-dependency cycle" + suffix);
     }
 
-    private static Set<Kind> with(Set<Kind> some, Set<Kind> more) {
-        EnumSet<Kind> all = EnumSet.copyOf(some);
-        all.addAll(more);
+    private static Set<Kind> with(Set<Kind> some, Kind more) {
+        Set<Kind> all = EnumSet.of(more);
+        all.addAll(some);
         return all;
     }
 
@@ -86,13 +72,11 @@ final class Cycles {
             if (reported.getOrDefault(name, 0) == OF_A_KIND_MAX) return;
             Set<Integer> members = new HashSet<>(component);
             if (members.stream().anyMatch(covered::contains)) continue;
-            cycle(members, first, back)
-                    .ifPresent(
-                            cycle -> {
-                                reported.merge(name, 1, Integer::sum);
-                                for (Dependency each : cycle) covered.add(each.from());
-                                anomalies.add(explain(name, cycle));
-                            });
+            Optional<List<Dependency>> cycle = cycle(members, first, back);
+            if (cycle.isEmpty()) continue;
+            reported.merge(name, 1, Integer::sum);
+            for (Dependency each : cycle.get()) covered.add(each.from());
+            anomalies.add(explain(name, cycle.get()));
         }
     }
 
@@ -142,8 +126,7 @@ final class Cycles {
     }
 
     private Anomaly explain(String name, List<Dependency> cycle) {
-        StringBuilder text = new StringBuilder("each comes before the next, and the last before");
-        text.append(" the first");
+        var text = new StringBuilder("each comes before the next, and the last before the first");
         List<Operation> operations = new ArrayList<>();
         for (Dependency each : cycle) {
             Operation from = graph.operation(each.from());

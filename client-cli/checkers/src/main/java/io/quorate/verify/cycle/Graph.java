@@ -6,7 +6,6 @@ import io.quorate.verify.cycle.Dependency.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** The dependencies between transactions. */
@@ -21,16 +20,19 @@ final class Graph {
         this.versions = versions;
         for (int i = 0; i < transactions.size(); i++) from.add(new ArrayList<>());
         versions.orders().forEach(this::addWrites);
-        for (int i = 0; i < transactions.size(); i++) addReads(i);
+        for (int i = 0; i < transactions.size(); i++) {
+            for (var read : transactions.get(i).readsOfOthers())
+                addRead(i, read.key(), read.elements());
+        }
         addRealTime();
     }
 
-    /** How many transactions. */
+    /** The number of transactions. */
     int size() {
         return from.size();
     }
 
-    /** The transactions that must come after this one, for reasons of these kinds. */
+    /** The edges of these kinds from a transaction to those that must come after it. */
     List<Dependency> from(int number, Set<Kind> kinds) {
         return from.get(number).stream().filter(each -> kinds.contains(each.kind())).toList();
     }
@@ -49,37 +51,23 @@ final class Graph {
         for (int i = 1; i < order.size(); i++) {
             String before = order.get(i - 1);
             String after = order.get(i);
-            add(
-                    versions.writerNumber(key, before),
-                    versions.writerNumber(key, after),
-                    Kind.WRITE_WRITE,
-                    "appended " + before + " to " + key + ", right before " + after);
+            String why = "appended " + before + " to " + key + ", right before " + after;
+            int first = versions.writerNumber(key, before);
+            add(first, versions.writerNumber(key, after), Kind.WRITE_WRITE, why);
         }
     }
 
-    private void addReads(int reader) {
-        Map<String, List<String>> reads = transactions.get(reader).readsOfOthers();
-        reads.forEach(
-                (key, elements) -> {
-                    List<String> order = versions.orders().getOrDefault(key, List.of());
-                    int seen = elements.size();
-                    if (seen > 0) {
-                        String last = elements.getLast();
-                        add(
-                                versions.writerNumber(key, last),
-                                reader,
-                                Kind.WRITE_READ,
-                                "appended " + last + " to " + key + ", where it was read");
-                    }
-                    if (seen < order.size() && order.subList(0, seen).equals(elements)) {
-                        String next = order.get(seen);
-                        add(
-                                reader,
-                                versions.writerNumber(key, next),
-                                Kind.READ_WRITE,
-                                "read " + key + " and did not see " + next);
-                    }
-                });
+    private void addRead(int reader, String key, List<String> elements) {
+        List<String> order = versions.orders().getOrDefault(key, List.of());
+        int seen = elements.size();
+        if (seen > 0) {
+            String why = "appended " + elements.getLast() + " to " + key + ", where it was read";
+            add(versions.writerNumber(key, elements.getLast()), reader, Kind.WRITE_READ, why);
+        }
+        if (seen < order.size() && order.subList(0, seen).equals(elements)) {
+            String why = "read " + key + " and did not see " + order.get(seen);
+            add(reader, versions.writerNumber(key, order.get(seen)), Kind.READ_WRITE, why);
+        }
     }
 
     /**

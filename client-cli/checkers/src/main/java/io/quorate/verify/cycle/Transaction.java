@@ -1,31 +1,29 @@
 package io.quorate.verify.cycle;
 
 import io.quorate.verify.Invocation;
-import io.quorate.verify.Level;
 import io.quorate.verify.Operation;
 import io.quorate.verify.Response;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/**
- * An operation as a sequence of reads and appends.
- *
- * @param operation the operation
- * @param steps its steps on lists
- */
+/** An operation of a history, reduced to its reads of lists and its appends to them. */
 record Transaction(Operation operation, List<Step> steps) {
 
     /** A step on one list. */
     sealed interface Step {
 
+        String key();
+
         /** Adds an element. */
         record Appends(String key, String element) implements Step {}
 
-        /** Reads a list. What an operation with an unknown outcome read is unknown. */
+        /** Reads a list. A transaction with an unknown outcome has no such steps. */
         record Reads(String key, List<String> elements) implements Step {}
     }
 
@@ -35,16 +33,12 @@ record Transaction(Operation operation, List<Step> steps) {
         List<Response> responses = operation.response().map(Response::steps).orElse(List.of());
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < invocations.size(); i++) {
-            switch (invocations.get(i)) {
-                case Invocation.Append(String key, String element) ->
-                        steps.add(new Step.Appends(key, element));
-                case Invocation.ReadList(String key, Level level) -> {
-                    if (!responses.isEmpty()
-                            && responses.get(i) instanceof Response.Elements(List<String> found)) {
-                        steps.add(new Step.Reads(key, found));
-                    }
-                }
-                default -> {}
+            if (invocations.get(i) instanceof Invocation.Append(String key, String element)) {
+                steps.add(new Step.Appends(key, element));
+            } else if (invocations.get(i) instanceof Invocation.ReadList read
+                    && !responses.isEmpty()
+                    && responses.get(i) instanceof Response.Elements(List<String> found)) {
+                steps.add(new Step.Reads(read.key(), found));
             }
         }
         return steps.isEmpty() ? Optional.empty() : Optional.of(new Transaction(operation, steps));
@@ -61,20 +55,20 @@ record Transaction(Operation operation, List<Step> steps) {
         return appends;
     }
 
-    /**
-     * What this transaction read from each list before appending to it: the state that other
-     * transactions left.
-     */
-    Map<String, List<String>> readsOfOthers() {
-        Map<String, List<String>> reads = new LinkedHashMap<>();
-        Map<String, Boolean> appended = new LinkedHashMap<>();
+    /** All reads of this transaction, in order. */
+    List<Step.Reads> reads() {
+        return steps.stream()
+                .filter(Step.Reads.class::isInstance)
+                .map(Step.Reads.class::cast)
+                .toList();
+    }
+
+    /** The reads that are the first step on their list, and so show only other transactions. */
+    List<Step.Reads> readsOfOthers() {
+        Set<String> used = new HashSet<>();
+        List<Step.Reads> reads = new ArrayList<>();
         for (Step step : steps) {
-            switch (step) {
-                case Step.Appends(String key, String element) -> appended.put(key, true);
-                case Step.Reads(String key, List<String> elements) -> {
-                    if (!appended.containsKey(key)) reads.putIfAbsent(key, elements);
-                }
-            }
+            if (used.add(step.key()) && step instanceof Step.Reads read) reads.add(read);
         }
         return reads;
     }

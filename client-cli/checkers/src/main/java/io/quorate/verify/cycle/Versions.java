@@ -31,25 +31,19 @@ final class Versions {
     Versions(List<Transaction> transactions) {
         this.transactions = transactions;
         for (int i = 0; i < transactions.size(); i++) recordWrites(i);
-        for (Transaction transaction : transactions) {
-            for (Step step : transaction.steps()) {
-                if (step instanceof Step.Reads(String key, List<String> elements)) {
-                    order(transaction.operation(), key, elements);
-                }
-            }
+        for (Transaction reader : transactions) {
+            for (Step.Reads read : reader.reads())
+                order(reader.operation(), read.key(), read.elements());
         }
         for (Transaction transaction : transactions) {
-            Operation operation = transaction.operation();
-            for (Step step : transaction.steps()) {
-                if (step instanceof Step.Reads(String key, List<String> elements)) {
-                    checkOrder(operation, key, elements);
-                    checkWriters(operation, key, elements);
-                }
+            Operation reader = transaction.operation();
+            for (Step.Reads read : transaction.reads()) {
+                checkOrder(reader, read.key(), read.elements());
+                checkWriters(reader, read.key(), read.elements());
             }
             checkInternal(transaction);
-            transaction
-                    .readsOfOthers()
-                    .forEach((key, elements) -> checkIntermediate(operation, key, elements));
+            for (Step.Reads read : transaction.readsOfOthers())
+                checkIntermediate(reader, read.key(), read.elements());
         }
         lostUpdates();
         lostAppends();
@@ -82,11 +76,8 @@ final class Versions {
         }
         List<String> order = orders.getOrDefault(key, List.of());
         if (!order.subList(0, elements.size()).equals(elements)) {
-            add(
-                    "incompatible orders",
-                    "neither of two reads of list " + key + " is a prefix of the other",
-                    reader,
-                    longestReads.get(key));
+            String why = "neither of two reads of list " + key + " is a prefix of the other";
+            add("incompatible orders", why, reader, longestReads.get(key));
         }
     }
 
@@ -96,11 +87,8 @@ final class Versions {
             if (writer.isEmpty()) {
                 add("thin air", "nobody appended " + name + " to " + key, reader);
             } else if (writer.get().operation().isFail()) {
-                add(
-                        "G1a: aborted read",
-                        name + " of list " + key + " was appended by what failed",
-                        writer.get().operation(),
-                        reader);
+                String why = name + " of list " + key + " was appended by what failed";
+                add("G1a: aborted read", why, writer.get().operation(), reader);
             }
         }
     }
@@ -110,13 +98,9 @@ final class Versions {
         Optional<Transaction> writer = writer(key, elements.getLast());
         if (writer.isEmpty() || writer.get().operation().equals(reader)) return;
         String last = writer.get().appends().get(key).getLast();
-        if (!last.equals(elements.getLast())) {
-            add(
-                    "G1b: intermediate read",
-                    "list " + key + " ends in " + elements.getLast() + ", but its writer went on",
-                    writer.get().operation(),
-                    reader);
-        }
+        if (last.equals(elements.getLast())) return;
+        String why = "list " + key + " ends in " + elements.getLast() + ", but its writer went on";
+        add("G1b: intermediate read", why, writer.get().operation(), reader);
     }
 
     /**
@@ -139,10 +123,8 @@ final class Versions {
                                     ? expected.get(key).equals(elements)
                                     : isOthersAndThen(transaction, key, elements, own);
                     if (!isRight) {
-                        add(
-                                "internal",
-                                "a read of list " + key + " contradicts the steps before it",
-                                transaction.operation());
+                        String why = "a read of list " + key + " contradicts the steps before it";
+                        add("internal", why, transaction.operation());
                     }
                     expected.put(key, new ArrayList<>(elements));
                 }
@@ -168,24 +150,15 @@ final class Versions {
         for (Transaction transaction : transactions) {
             if (!transaction.operation().isOk()) continue;
             Map<String, List<String>> appends = transaction.appends();
-            transaction
-                    .readsOfOthers()
-                    .forEach(
-                            (key, elements) -> {
-                                if (!appends.containsKey(key)) return;
-                                String version = elements.isEmpty() ? "" : elements.getLast();
-                                Operation other =
-                                        updated.putIfAbsent(
-                                                new Element(key, version), transaction.operation());
-                                if (other == null) return;
-                                add(
-                                        "lost update",
-                                        "both read the same version of list "
-                                                + key
-                                                + ", and both appended to it",
-                                        other,
-                                        transaction.operation());
-                            });
+            for (Step.Reads read : transaction.readsOfOthers()) {
+                if (!appends.containsKey(read.key())) continue;
+                String last = read.elements().isEmpty() ? "" : read.elements().getLast();
+                var version = new Element(read.key(), last);
+                Operation other = updated.putIfAbsent(version, transaction.operation());
+                if (other == null) continue;
+                String why = "both read the same version of list %s, and both appended to it";
+                add("lost update", why.formatted(read.key()), other, transaction.operation());
+            }
         }
     }
 
@@ -202,42 +175,24 @@ final class Versions {
             Operation operation = reader.operation();
             while (next < byEnd.size() && byEnd.get(next).operation().precedes(operation)) {
                 Transaction writer = byEnd.get(next++);
-                writer.appends()
-                        .forEach(
-                                (key, names) -> {
-                                    for (String name : names) {
-                                        due.computeIfAbsent(key, none -> new TreeMap<>())
-                                                .put(name, writer.operation());
-                                    }
-                                });
+                for (Step step : writer.steps()) {
+                    if (!(step instanceof Step.Appends(String key, String name))) continue;
+                    due.computeIfAbsent(key, _ -> new TreeMap<>()).put(name, writer.operation());
+                }
             }
-            reader.readsOfOthers()
-                    .forEach((key, elements) -> checkDue(operation, key, elements, due));
+            for (Step.Reads read : reader.readsOfOthers()) {
+                // Check each element against one read only: other checks compare the reads.
+                Map<String, Operation> missing = due.remove(read.key());
+                if (missing == null) continue;
+                read.elements().forEach(missing::remove);
+                String why = " was appended to " + read.key() + " before this read began";
+                missing.forEach(
+                        (name, writer) -> add("lost append", name + why, writer, operation));
+            }
         }
     }
 
-    /**
-     * Reports appends that completed before the read began, but are missing from it. Each element
-     * is checked against one read only, since other checks compare the reads with each other.
-     */
-    private void checkDue(
-            Operation reader,
-            String key,
-            List<String> elements,
-            Map<String, Map<String, Operation>> due) {
-        Map<String, Operation> mustShow = due.getOrDefault(key, new TreeMap<>());
-        for (String name : elements) mustShow.remove(name);
-        mustShow.forEach(
-                (name, writer) ->
-                        add(
-                                "lost append",
-                                name + " was appended to " + key + " before this read began",
-                                writer,
-                                reader));
-        mustShow.clear();
-    }
-
-    /** The order of a list's elements, as far as a read has returned it. */
+    /** For each list, the order of its elements: the longest value that any read returned. */
     Map<String, List<String>> orders() {
         return orders;
     }
@@ -252,7 +207,7 @@ final class Versions {
         return number < 0 ? Optional.empty() : Optional.of(transactions.get(number));
     }
 
-    /** The anomalies that need no cycle. */
+    /** The anomalies that were found without searching for a cycle. */
     List<Anomaly> anomalies() {
         return anomalies;
     }

@@ -42,14 +42,7 @@ public final class Durability {
 
     private void note(Operation operation) {
         Invocation invocation = operation.invocation();
-        boolean isOfValues =
-                switch (invocation) {
-                    case Invocation.Put put -> true;
-                    case Invocation.PutIf putIf -> true;
-                    case Invocation.Delete delete -> true;
-                    default -> false;
-                };
-        if (!isOfValues) return;
+        if (value(operation).isEmpty() && !(invocation instanceof Invocation.Delete)) return;
         String key = invocation.onlyKey().orElseThrow();
         writers.computeIfAbsent(key, none -> new ArrayList<>()).add(operation);
         if (!operation.isOk() || !operation.mayHaveWritten()) return;
@@ -71,7 +64,7 @@ public final class Durability {
                 (key, last) -> compare(replica, Optional.ofNullable(held.get(key)), last));
     }
 
-    /** Checks that a client stored this pair, and got no failure for the write. */
+    /** Checks that some client wrote this pair, and that the write did not certainly fail. */
     private void origin(String replica, Response.Pair pair) {
         List<Operation> all = writers.getOrDefault(pair.key(), List.of());
         List<Operation> storers =

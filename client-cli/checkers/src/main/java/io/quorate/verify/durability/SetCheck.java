@@ -5,6 +5,7 @@ import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Level;
 import io.quorate.verify.Operation;
+import io.quorate.verify.Outcome;
 import io.quorate.verify.Response;
 import io.quorate.verify.Verdict;
 
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Checks sets that only grow: the keys of a range that are put once each, or the elements of a
@@ -47,23 +49,18 @@ public final class SetCheck {
         List<Read> reads = new ArrayList<>();
         for (Operation operation : history.operations()) {
             switch (operation.invocation()) {
-                case Invocation.Put(String key, String value) ->
-                        adds.put(new Element(KEYS, key), operation);
+                case Invocation.Put put -> adds.put(new Element(KEYS, put.key()), operation);
                 case Invocation.Append(String key, String element) ->
                         adds.put(new Element(key, element), operation);
-                case Invocation.ReadList(String key, Level level) -> {
-                    if (level == Level.LINEARIZABLE
-                            && operation.response().orElse(new Response.Absent())
-                                    instanceof Response.Elements(List<String> elements)) {
-                        reads.add(new Read(operation, key, "", "", elements));
+                case Invocation.ReadList read when read.level() == Level.LINEARIZABLE -> {
+                    if (operation.outcome() instanceof Outcome.Ok(Response.Elements list, _)) {
+                        reads.add(new Read(operation, read.key(), "", "", list.elements()));
                     }
                 }
-                case Invocation.Range(String start, String end, Level level) -> {
-                    if (level == Level.LINEARIZABLE
-                            && operation.response().orElse(new Response.Absent())
-                                    instanceof Response.Pairs(List<Response.Pair> pairs)) {
-                        List<String> keys = pairs.stream().map(Response.Pair::key).toList();
-                        reads.add(new Read(operation, KEYS, start, end, keys));
+                case Invocation.Range range when range.level() == Level.LINEARIZABLE -> {
+                    if (operation.outcome() instanceof Outcome.Ok(Response.Pairs found, _)) {
+                        List<String> keys = found.pairs().stream().map(Response.Pair::key).toList();
+                        reads.add(new Read(operation, KEYS, range.start(), range.end(), keys));
                     }
                 }
                 default -> {}
@@ -78,25 +75,17 @@ public final class SetCheck {
         for (Read read : reads) {
             Set<String> once = new HashSet<>(read.returned());
             returned.add(once);
+            List<Operation> reader = List.of(read.operation());
             if (once.size() < read.returned().size()) {
-                String twice =
-                        once.stream()
-                                .filter(name -> Collections.frequency(read.returned(), name) > 1)
-                                .sorted()
-                                .toList()
-                                .toString();
-                anomalies.add(
-                        new Anomaly(
-                                "duplicated", "shown twice: " + twice, List.of(read.operation())));
+                Set<String> twice = new TreeSet<>(once);
+                twice.removeIf(name -> Collections.frequency(read.returned(), name) == 1);
+                anomalies.add(new Anomaly("duplicated", "shown twice: " + twice, reader));
             }
             for (String name : read.returned()) {
                 Operation add = adds.get(new Element(read.set(), name));
                 if (add != null && !add.isFail()) continue;
-                anomalies.add(
-                        new Anomaly(
-                                "never added",
-                                name + (add == null ? ": nobody added it" : ": that failed"),
-                                List.of(read.operation())));
+                String why = name + (add == null ? ": nobody added it" : ": that failed");
+                anomalies.add(new Anomaly("never added", why, reader));
             }
         }
         adds.forEach((element, add) -> missed(element, add, reads, returned, anomalies));
@@ -119,10 +108,8 @@ public final class SetCheck {
             if (!isInLastRead) missing.add(read.operation());
         }
         if (missing.isEmpty()) return;
-        anomalies.add(
-                new Anomaly(
-                        isInLastRead ? "stale" : "lost",
-                        element.name() + " was acknowledged and then not shown",
-                        List.of(add, missing.getLast())));
+        String why = element.name() + " was acknowledged and then not shown";
+        List<Operation> proof = List.of(add, missing.getLast());
+        anomalies.add(new Anomaly(isInLastRead ? "stale" : "lost", why, proof));
     }
 }

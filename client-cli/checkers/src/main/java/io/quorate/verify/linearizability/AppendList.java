@@ -49,9 +49,8 @@ public final class AppendList implements Model<AppendList.Prefix> {
     }
 
     private static List<String> elements(Operation operation) {
-        return operation.outcome() instanceof Outcome.Ok(Response response, long revision)
-                        && response instanceof Response.Elements(List<String> elements)
-                ? elements
+        return operation.outcome() instanceof Outcome.Ok(Response.Elements list, _)
+                ? list.elements()
                 : List.of();
     }
 
@@ -79,9 +78,7 @@ public final class AppendList implements Model<AppendList.Prefix> {
     }
 
     private boolean responds(Operation operation, Prefix list) {
-        if (!(operation.outcome() instanceof Outcome.Ok(Response response, long revision))) {
-            return true;
-        }
+        if (!(operation.outcome() instanceof Outcome.Ok(Response response, _))) return true;
         return switch (response) {
             case Response.Elements(List<String> elements) ->
                     list.size() == elements.size()
@@ -98,9 +95,8 @@ public final class AppendList implements Model<AppendList.Prefix> {
 
     @Override
     public Optional<String> nameNeeded(Operation operation) {
-        return operation.outcome() instanceof Outcome.Ok(Response response, long revision)
-                        && response instanceof Response.Elements(List<String> elements)
-                ? Optional.of(Integer.toString(elements.size()))
+        return operation.outcome() instanceof Outcome.Ok(Response.Elements list, _)
+                ? Optional.of(Integer.toString(list.elements().size()))
                 : Optional.empty();
     }
 

@@ -1,10 +1,10 @@
 package io.quorate.verify.linearizability;
 
 /**
- * The content of a key.
+ * The state of one key in the {@link Register} model.
  *
  * @param value empty if the key does not exist
- * @param modRevision the revision that stored it; 0 if no reply says
+ * @param modRevision the revision that stored the value; 0 if no response shows it
  */
 record Cell(boolean exists, String value, long modRevision) {
 

@@ -29,9 +29,7 @@ public final class Counter implements Model<Long> {
     }
 
     private static boolean responds(Operation operation, long after) {
-        if (!(operation.outcome() instanceof Outcome.Ok(Response response, long revision))) {
-            return true;
-        }
+        if (!(operation.outcome() instanceof Outcome.Ok(Response response, _))) return true;
         return switch (response) {
             case Response.Sum(long sum) -> sum == after;
             case Response.Stored stored -> true;

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class Explanation {
 
-    /** How many of the operations in flight to show. */
+    /** The most concurrent operations to show beside the one that breaks linearizability. */
     private static final int UNDER_WAY_MAX = 20;
 
     private final String key;
@@ -55,7 +55,7 @@ final class Explanation {
         for (Operation operation : operations) {
             if (operation.invoked() < event) before.add(operation.asOf(event));
         }
-        return Linearizability.search(key, models, before, stepsMax);
+        return new Search<>(models.of(key, before), before, stepsMax);
     }
 
     private Anomaly explain(Operation culprit) {

@@ -1,5 +1,7 @@
 package io.quorate.verify.linearizability;
 
+import static java.util.Comparator.comparingLong;
+
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Level;
@@ -28,12 +30,7 @@ final class Keys {
         for (Operation operation : history.operations()) {
             Invocation invocation = operation.invocation();
             if (invocation.readLevel().orElse(Level.LINEARIZABLE) != Level.LINEARIZABLE) continue;
-            invocation
-                    .onlyKey()
-                    .ifPresent(
-                            key ->
-                                    keys.computeIfAbsent(key, k -> new ArrayList<>())
-                                            .add(operation));
+            invocation.onlyKey().ifPresent(key -> of(key, keys).add(operation));
             if (invocation instanceof Invocation.Transaction(List<Invocation> steps)) {
                 spread(operation, steps, keys);
             }
@@ -46,28 +43,24 @@ final class Keys {
                 spread(operation, range, keys);
             }
         }
-        if (hasRanges) {
-            for (List<Operation> operations : keys.values()) {
-                operations.sort((one, two) -> Long.compare(one.invoked(), two.invoked()));
-            }
-        }
+        if (hasRanges)
+            keys.values().forEach(ofKey -> ofKey.sort(comparingLong(Operation::invoked)));
         return keys;
     }
 
+    private static List<Operation> of(String key, Map<String, List<Operation>> keys) {
+        return keys.computeIfAbsent(key, _ -> new ArrayList<>());
+    }
+
     private static void spread(
-            Operation operation,
-            List<Invocation> steps,
-            NavigableMap<String, List<Operation>> keys) {
+            Operation operation, List<Invocation> steps, Map<String, List<Operation>> keys) {
         for (int i = 0; i < steps.size(); i++) {
             Invocation step = steps.get(i);
             if (step.onlyKey().isEmpty()) continue;
-            Outcome outcome =
-                    operation.outcome() instanceof Outcome.Ok(Response response, long revision)
-                                    && response instanceof Response.Each(List<Response> responses)
-                            ? new Outcome.Ok(responses.get(i), revision)
-                            : operation.outcome();
-            keys.computeIfAbsent(step.onlyKey().get(), key -> new ArrayList<>())
-                    .add(as(operation, step, outcome));
+            Outcome outcome = operation.outcome();
+            if (outcome instanceof Outcome.Ok(Response.Each each, long revision))
+                outcome = new Outcome.Ok(each.steps().get(i), revision);
+            of(step.onlyKey().get(), keys).add(as(operation, step, outcome));
         }
     }
 
@@ -75,10 +68,9 @@ final class Keys {
             Operation operation,
             Invocation.Range range,
             NavigableMap<String, List<Operation>> keys) {
-        if (!(operation.outcome() instanceof Outcome.Ok(Response response, long revision))
-                || !(response instanceof Response.Pairs(List<Response.Pair> pairs))) return;
+        if (!(operation.outcome() instanceof Outcome.Ok(Response.Pairs all, long revision))) return;
         Map<String, Response.Pair> found = new TreeMap<>();
-        for (Response.Pair pair : pairs) {
+        for (Response.Pair pair : all.pairs()) {
             found.put(pair.key(), pair);
             keys.computeIfAbsent(pair.key(), key -> new ArrayList<>());
         }
@@ -118,16 +110,11 @@ final class Keys {
         boolean isRegister = false;
         for (Operation operation : operations) {
             switch (operation.invocation()) {
-                case Invocation.Append append -> isList = true;
-                case Invocation.ReadList read -> isList = true;
-                case Invocation.Add add -> isCounter = true;
-                case Invocation.ReadCounter read -> isCounter = true;
-                case Invocation.Get get -> isRegister = true;
-                case Invocation.Put put -> isRegister = true;
-                case Invocation.Delete delete -> isRegister = true;
-                case Invocation.PutIf putIf -> isRegister = true;
-                case Invocation.Range range -> isRegister = true;
-                case Invocation.Transaction transaction -> isRegister = true;
+                case Invocation.Append _, Invocation.ReadList _ -> isList = true;
+                case Invocation.Add _, Invocation.ReadCounter _ -> isCounter = true;
+                case Invocation.Get _, Invocation.Put _, Invocation.Delete _ -> isRegister = true;
+                case Invocation.PutIf _, Invocation.Range _, Invocation.Transaction _ ->
+                        isRegister = true;
             }
         }
         if ((isList ? 1 : 0) + (isCounter ? 1 : 0) + (isRegister ? 1 : 0) > 1) {

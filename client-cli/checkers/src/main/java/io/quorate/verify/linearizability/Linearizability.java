@@ -89,14 +89,9 @@ public final class Linearizability {
         }
         if (undecided.isEmpty()) return verdict;
         UnaryOperator<Operation> narrowed = places.apply(history);
-        for (Map.Entry<String, Verdict> key : undecided.entrySet()) {
-            Verdict again =
-                    narrowly(
-                            key.getKey(),
-                            keys.get(key.getKey()),
-                            narrowed,
-                            stepsMax * NARROWED_STEPS);
-            verdict = verdict.and(again.holds() ? again : key.getValue());
+        for (String key : undecided.keySet()) {
+            Verdict again = narrowly(key, keys.get(key), narrowed, stepsMax * NARROWED_STEPS);
+            verdict = verdict.and(again.holds() ? again : undecided.get(key));
         }
         return verdict;
     }
@@ -127,29 +122,16 @@ public final class Linearizability {
 
     private static Verdict ofKey(
             String key, Models models, List<Operation> operations, long stepsMax) {
-        return switch (search(key, models, operations, stepsMax).run()) {
+        return switch (new Search<>(models.of(key, operations), operations, stepsMax).run()) {
             case FOUND -> new Verdict.Holds(operations.size());
             case NONE -> {
                 Anomaly anomaly = new Explanation(key, models, operations, stepsMax).anomaly();
                 yield new Verdict.Violated(List.of(anomaly));
             }
-            case OUT_OF_STEPS ->
-                    new Verdict.Undecided(
-                            "key "
-                                    + key
-                                    + ": no order of its "
-                                    + operations.size()
-                                    + " operations found within "
-                                    + stepsMax
-                                    + " steps");
+            case OUT_OF_STEPS -> {
+                String why = "key %s: no order of its %s operations found within %s steps";
+                yield new Verdict.Undecided(why.formatted(key, operations.size(), stepsMax));
+            }
         };
-    }
-
-    static Search<?> search(String key, Models models, List<Operation> operations, long stepsMax) {
-        return search(models.of(key, operations), operations, stepsMax);
-    }
-
-    private static <S> Search<S> search(Model<S> model, List<Operation> operations, long stepsMax) {
-        return new Search<>(model, Problem.of(model, operations), stepsMax);
     }
 }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts the operations that still need the current state. Many states occur only once: a value
- * that one operation alone stores, or a length of a list. After such a state is left, an operation
- * that needs it can no longer be placed.
+ * Prunes the linearizability search. Many states occur only once, such as a value that only one put
+ * stores. This class counts the remaining operations that must run in such a state: the search must
+ * not leave the state before it has placed them all.
  */
 final class Readers<S> {
 
@@ -25,16 +25,14 @@ final class Readers<S> {
         this.model = model;
         needs = new int[bound.size()];
         for (int i = 0; i < needs.length; i++) {
-            Optional<String> name = model.nameNeeded(bound.get(i));
-            needs[i] = name.isEmpty() ? NONE : number(name.get());
+            needs[i] = model.nameNeeded(bound.get(i)).map(this::number).orElse(NONE);
         }
         left = new int[numbers.size()];
         for (int i = 0; i < needs.length; i++) waits(i);
     }
 
     private int number(String name) {
-        Integer known = numbers.putIfAbsent(name, numbers.size());
-        return known == null ? numbers.size() - 1 : known;
+        return numbers.computeIfAbsent(name, _ -> numbers.size());
     }
 
     /** Records that the search has backtracked over a completed operation. */

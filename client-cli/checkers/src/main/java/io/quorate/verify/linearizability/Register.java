@@ -53,14 +53,21 @@ public final class Register implements Model<Cell> {
         Set<String> writtenOnce = writtenOnce(operations);
         Map<String, Long> returned = new TreeMap<>();
         for (Operation operation : operations) {
-            if (operation.response().orElse(new Response.Absent())
-                            instanceof Response.Found(String value, long modRevision)
-                    && modRevision != 0
-                    && writtenOnce.contains(value)) {
-                returned.put(value, modRevision);
-            }
+            found(operation)
+                    .filter(
+                            found ->
+                                    found.modRevision() != 0 && writtenOnce.contains(found.value()))
+                    .ifPresent(found -> returned.put(found.value(), found.modRevision()));
         }
         return new Register(true, writtenOnce, returned);
+    }
+
+    /** What a get has found; empty for any other response. */
+    private static Optional<Response.Found> found(Operation operation) {
+        return operation
+                .response()
+                .filter(Response.Found.class::isInstance)
+                .map(Response.Found.class::cast);
     }
 
     private static Set<String> writtenOnce(List<Operation> operations) {
@@ -114,17 +121,14 @@ public final class Register implements Model<Cell> {
     }
 
     private static Optional<Cell> delete(Cell cell, Operation operation) {
-        if (!(operation.outcome() instanceof Outcome.Ok(Response response, long revision))) {
-            return Optional.of(Cell.ABSENT);
-        }
-        boolean saysItWasThere = response instanceof Response.Deleted;
+        if (!(operation.outcome() instanceof Outcome.Ok ok)) return Optional.of(Cell.ABSENT);
+        boolean saysItWasThere = ok.response() instanceof Response.Deleted;
         return saysItWasThere == cell.exists() ? Optional.of(Cell.ABSENT) : Optional.empty();
     }
 
     private Optional<Cell> putIf(Cell cell, Operation operation, Invocation.PutIf putIf) {
         boolean mayHold = mayHold(putIf.condition(), cell);
-        if (operation.outcome() instanceof Outcome.Ok(Response response, long revision)
-                && response instanceof Response.NotStored) {
+        if (operation.outcome() instanceof Outcome.Ok(Response.NotStored _, _)) {
             return mustHold(putIf.condition(), cell) ? Optional.empty() : Optional.of(cell);
         }
         return mayHold ? Optional.of(stored(operation, putIf.value())) : Optional.empty();
@@ -160,11 +164,7 @@ public final class Register implements Model<Cell> {
 
     @Override
     public Optional<String> nameNeeded(Operation operation) {
-        return operation.response().orElse(new Response.Absent())
-                                instanceof Response.Found(String value, long modRevision)
-                        && writtenOnce.contains(value)
-                ? Optional.of(value)
-                : Optional.empty();
+        return found(operation).map(Response.Found::value).filter(writtenOnce::contains);
     }
 
     @Override
@@ -174,10 +174,7 @@ public final class Register implements Model<Cell> {
 
     @Override
     public List<String> marksSeen(Operation operation) {
-        return operation.response().orElse(new Response.Absent())
-                        instanceof Response.Found(String value, long modRevision)
-                ? List.of(value)
-                : List.of();
+        return found(operation).map(Response.Found::value).stream().toList();
     }
 
     /**
@@ -189,9 +186,6 @@ public final class Register implements Model<Cell> {
         return operations.stream()
                 .filter(operation -> !operation.isFail())
                 .map(Operation::invocation)
-                .allMatch(
-                        invocation ->
-                                invocation instanceof Invocation.Get
-                                        || invocation instanceof Invocation.Put);
+                .allMatch(it -> it instanceof Invocation.Get || it instanceof Invocation.Put);
     }
 }

@@ -59,7 +59,7 @@ final class Search<S> {
         }
     }
 
-    /** How many of the last operations of the longest order to keep. */
+    /** To explain a violation, this many last operations of the longest valid order are kept. */
     private static final int TAIL = 12;
 
     private static final int HEAD = 0;
@@ -69,7 +69,8 @@ final class Search<S> {
     private final long stepsMax;
     private final int count;
 
-    // Events: 0 is the list's head, 2i + 1 the call of bound operation i, 2i + 2 its return.
+    // A circular linked list of events. 0 is its head, 2i + 1 the call of completed operation i,
+    // and 2i + 2 its return.
     private final int[] next;
     private final int[] previous;
 
@@ -79,7 +80,7 @@ final class Search<S> {
     private final int[] twins;
     private final Set<Configuration> seen = new HashSet<>();
 
-    // The order so far: bound operation i as i, open operation i as ~i; and the state before each.
+    // The linearization so far: i for completed operation i, ~i for open (unknown) operation i.
     private final int[] order;
     private final List<S> statesBefore = new ArrayList<>();
     private int depth;
@@ -91,9 +92,9 @@ final class Search<S> {
     private List<Operation> longestTail = List.of();
     private S longestState;
 
-    Search(Model<S> model, Problem problem, long stepsMax) {
+    Search(Model<S> model, List<Operation> operations, long stepsMax) {
         this.model = model;
-        this.problem = problem;
+        this.problem = Problem.of(model, operations);
         this.stepsMax = stepsMax;
         count = problem.bound().size();
         next = new int[2 * count + 1];
@@ -124,10 +125,8 @@ final class Search<S> {
     }
 
     private long time(int event) {
-        int operation = (event - 1) / 2;
-        return isCall(event)
-                ? problem.bound().get(operation).invoked()
-                : problem.bound().get(operation).completed();
+        Operation operation = problem.bound().get((event - 1) / 2);
+        return isCall(event) ? operation.invoked() : operation.completed();
     }
 
     private static boolean isCall(int event) {
@@ -153,9 +152,7 @@ final class Search<S> {
         while (boundLeft > 0) {
             if (steps > stepsMax) return End.OUT_OF_STEPS;
             if (isCall(event)) {
-                int operation = (event - 1) / 2;
-                if (placeBound(operation)) event = next[HEAD];
-                else event = next[event];
+                event = placeBound((event - 1) / 2) ? next[HEAD] : next[event];
                 continue;
             }
             int resumeOpen = 0;
@@ -273,7 +270,7 @@ final class Search<S> {
         state = after;
     }
 
-    /** Undoes the last choice, and returns it. */
+    /** Backtracks over the last placed operation, and returns its entry in {@link #order}. */
     private int undo() {
         remember();
         int operation = order[--depth];
@@ -310,12 +307,7 @@ final class Search<S> {
         longestTail = tail;
     }
 
-    /** How many steps the search has taken. */
-    long steps() {
-        return steps;
-    }
-
-    /** The end of the longest order that the search has found. */
+    /** The last operations of the longest valid order that the search has found. */
     List<Operation> longestTail() {
         return longestTail;
     }

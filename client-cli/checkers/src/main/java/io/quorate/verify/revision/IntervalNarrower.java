@@ -23,32 +23,26 @@ import java.util.Map;
  */
 final class IntervalNarrower {
 
-    private record Place(long revision, int rank) {}
+    /** Within one revision, the write has rank 0, its reads 1, and writes that may follow 2. */
+    private record Place(int id, long revision, int rank) {}
 
     private final Placement placement;
     private final Map<Integer, Long> times = new HashMap<>();
 
-    IntervalNarrower(History history, Placement placement, Map<Integer, Long> floors) {
+    IntervalNarrower(History history, Placement placement) {
         this.placement = placement;
-        Map<Integer, Place> places = new HashMap<>();
-        List<Operation> ordered = new ArrayList<>();
+        List<Place> places = new ArrayList<>();
         for (Operation operation : history.operations()) {
             long revision = placement.revisionOf(operation);
-            Long floor = floors.get(operation.id());
-            if (operation.isFail() || (revision < 0 && floor == null)) continue;
-            places.put(
-                    operation.id(),
-                    revision < 0
-                            ? new Place(floor, 2)
-                            : new Place(revision, operation.mayHaveWritten() ? 0 : 1));
-            ordered.add(operation);
+            if (placement.isUnplaced(operation)) {
+                places.add(new Place(operation.id(), placement.floor(operation), 2));
+            } else if (revision >= 0 && !operation.isFail()) {
+                places.add(new Place(operation.id(), revision, operation.mayHaveWritten() ? 0 : 1));
+            }
         }
-        ordered.sort(
-                Comparator.comparingLong(
-                                (Operation operation) -> places.get(operation.id()).revision())
-                        .thenComparingInt(operation -> places.get(operation.id()).rank()));
+        places.sort(Comparator.comparingLong(Place::revision).thenComparingInt(Place::rank));
         long time = 0;
-        for (Operation operation : ordered) times.put(operation.id(), time += 2);
+        for (Place place : places) times.put(place.id(), time += 2);
     }
 
     /**
@@ -77,12 +71,8 @@ final class IntervalNarrower {
      */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);
-        boolean isObservedPut =
-                operation.isUnknown()
-                        && revision >= 0
-                        && operation.invocation() instanceof Invocation.Put;
-        return isObservedPut
-                ? new Outcome.Ok(new Response.Stored(), revision)
-                : operation.outcome();
+        boolean isPut = operation.invocation() instanceof Invocation.Put;
+        if (!isPut || !operation.isUnknown() || revision < 0) return operation.outcome();
+        return new Outcome.Ok(new Response.Stored(), revision);
     }
 }

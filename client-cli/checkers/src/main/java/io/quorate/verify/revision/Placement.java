@@ -8,15 +8,17 @@ import io.quorate.verify.Outcome;
 import io.quorate.verify.Response;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds the revision of each write, as far as replies show it. */
+/** Finds the revision of each write from the responses, and collects the anomalies. */
 final class Placement {
 
     private record Stored(String key, String value) {}
@@ -25,27 +27,31 @@ final class Placement {
     private final Map<Integer, Long> revisions = new HashMap<>();
     private final List<Operation> unplaced = new ArrayList<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
+    private final List<Operation> completed;
+    private final Map<Stored, Operation> unknownPuts;
 
-    private Placement() {}
+    /** Each response that had a higher revision than all before it, by its event number. */
+    private final NavigableMap<Long, Operation> highest = new TreeMap<>();
 
-    static Placement of(History history) {
-        Placement placement = new Placement();
-        Map<Stored, Operation> unknown = unknownPuts(history);
+    Placement(History history) {
+        unknownPuts = unknownPuts(history);
         for (Operation operation : history.operations()) {
-            if (operation.isOk() && operation.mayHaveWritten()) {
-                placement.put(operation, operation.revision());
-            }
+            if (operation.isOk() && operation.mayHaveWritten())
+                put(operation, operation.revision());
         }
-        if (!unknown.isEmpty()) {
-            for (Operation operation : history.operations()) placement.learn(operation, unknown);
+        if (!unknownPuts.isEmpty()) history.operations().forEach(this::learn);
+        history.operations().stream().filter(this::isUnplaced).forEach(unplaced::add);
+        completed =
+                history.operations().stream()
+                        .filter(Operation::isOk)
+                        .sorted(Comparator.comparingLong(Operation::completed))
+                        .toList();
+        long revision = 0;
+        for (Operation operation : completed) {
+            if (operation.revision() <= revision) continue;
+            revision = operation.revision();
+            highest.put(operation.completed(), operation);
         }
-        for (Operation operation : history.operations()) {
-            boolean isOpen = operation.isUnknown() && operation.mayHaveWritten();
-            if (isOpen && !placement.revisions.containsKey(operation.id())) {
-                placement.unplaced.add(operation);
-            }
-        }
-        return placement;
     }
 
     /** The puts with an unknown outcome whose key and value no other operation stores. */
@@ -67,26 +73,22 @@ final class Placement {
 
     private void put(Operation operation, long revision) {
         if (revision <= 0) {
-            anomalies.add(
-                    new Anomaly(
-                            "write without a revision",
-                            "it was done, but the reply does not say at which revision",
-                            List.of(operation)));
+            String why = "it was done, but the reply does not say at which revision";
+            report("write without a revision", why, operation);
             return;
         }
         Operation other = writes.putIfAbsent(revision, operation);
         revisions.put(operation.id(), revision);
-        if (other != null) {
-            anomalies.add(
-                    new Anomaly(
-                            "two writes at one revision",
-                            "both took effect at revision " + revision,
-                            List.of(other, operation)));
-        }
+        if (other == null) return;
+        report(
+                "two writes at one revision",
+                "both took effect at revision " + revision,
+                other,
+                operation);
     }
 
     /** Infers the revisions of puts with an unknown outcome from a response that shows them. */
-    private void learn(Operation reader, Map<Stored, Operation> unknown) {
+    private void learn(Operation reader) {
         if (!(reader.outcome() instanceof Outcome.Ok(Response response, long revision))) return;
         List<Invocation> steps = reader.invocation().steps();
         List<Response> responses = response.steps();
@@ -94,10 +96,10 @@ final class Placement {
             Invocation step = steps.get(i);
             switch (responses.get(i)) {
                 case Response.Found(String value, long modRevision) ->
-                        learn(reader, step.onlyKey().orElse(""), value, modRevision, unknown);
+                        learn(reader, step.onlyKey().orElse(""), value, modRevision);
                 case Response.Pairs(List<Response.Pair> pairs) -> {
                     for (Response.Pair pair : pairs) {
-                        learn(reader, pair.key(), pair.value(), pair.modRevision(), unknown);
+                        learn(reader, pair.key(), pair.value(), pair.modRevision());
                     }
                 }
                 default -> {}
@@ -105,37 +107,48 @@ final class Placement {
         }
     }
 
-    private void learn(
-            Operation reader,
-            String key,
-            String value,
-            long modRevision,
-            Map<Stored, Operation> unknown) {
-        Operation writer = unknown.get(new Stored(key, value));
+    private void learn(Operation reader, String key, String value, long modRevision) {
+        Operation writer = unknownPuts.get(new Stored(key, value));
         if (writer == null || modRevision == 0) return;
         Long known = revisions.get(writer.id());
         if (known == null) {
             put(writer, modRevision);
         } else if (known != modRevision) {
-            anomalies.add(
-                    new Anomaly(
-                            "one write at two revisions",
-                            "it was seen at revision " + known + ", and then at " + modRevision,
-                            List.of(writer, reader)));
+            String why = "it was seen at revision " + known + ", and then at " + modRevision;
+            report("one write at two revisions", why, writer, reader);
         }
     }
 
-    /** The writes whose revision is known. */
-    NavigableMap<Long, Operation> writes() {
-        return writes;
+    /** Whether an operation is a write with an unknown outcome whose revision no response shows. */
+    boolean isUnplaced(Operation operation) {
+        return operation.isUnknown() && operation.mayHaveWritten() && revisionOf(operation) < 0;
     }
 
-    /** The writes with an unknown outcome whose revision no response reveals. */
+    /** All writes with an unknown outcome whose revision no response shows. */
     List<Operation> unplaced() {
         return unplaced;
     }
 
-    /** The anomalies so far; the list grows. */
+    /** The successful operations, in the order of their responses. */
+    List<Operation> completed() {
+        return completed;
+    }
+
+    /** The operation with the highest revision among those that ended before this one began. */
+    Optional<Operation> highestBefore(Operation operation) {
+        return Optional.ofNullable(highest.lowerEntry(operation.invoked()))
+                .map(Map.Entry::getValue);
+    }
+
+    /** The highest revision that any client was told before this operation began; 0 if none. */
+    long floor(Operation operation) {
+        return highestBefore(operation).map(Operation::revision).orElse(0L);
+    }
+
+    void report(String name, String why, Operation... operations) {
+        anomalies.add(new Anomaly(name, why, List.of(operations)));
+    }
+
     List<Anomaly> anomalies() {
         return anomalies;
     }

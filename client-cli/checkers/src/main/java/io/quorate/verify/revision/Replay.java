@@ -1,6 +1,5 @@
 package io.quorate.verify.revision;
 
-import io.quorate.verify.Anomaly;
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Operation;
@@ -19,41 +18,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Replays a history in the order of its revisions, and compares every reply. */
+/** Replays a history in the order of its revisions, and checks each response on the way. */
 final class Replay {
 
     private final History history;
     private final Placement placement;
-    private final List<Anomaly> anomalies;
     private final Set<String> doubtful = new TreeSet<>();
     private final Rows rows = new Rows();
 
-    /** The rows without the writes whose revision the replay has only guessed. */
+    /** A second copy of the store's content, with only the writes whose revision is known. */
     private final Rows certain = new Rows();
 
     private final Map<String, List<Operation>> unplaced = new HashMap<>();
-    private final Map<Integer, Long> floors = new HashMap<>();
     private final Map<String, Long> changed = new HashMap<>();
     private final Map<String, List<String>> longest = new HashMap<>();
 
-    Replay(History history, Placement placement, List<Anomaly> anomalies) {
+    Replay(History history, Placement placement) {
         this.history = history;
         this.placement = placement;
-        this.anomalies = anomalies;
         for (Operation operation : placement.unplaced()) {
             for (Invocation step : operation.invocation().steps()) {
-                step.onlyKey()
-                        .ifPresent(
-                                key ->
-                                        unplaced.computeIfAbsent(key, none -> new ArrayList<>())
-                                                .add(operation));
+                if (step.onlyKey().isEmpty()) continue;
+                unplaced.computeIfAbsent(step.onlyKey().get(), _ -> new ArrayList<>())
+                        .add(operation);
             }
         }
     }
 
     /** Replays by revision: a write, then the reads of its revision in their original order. */
     void run() {
-        if (!unplaced.isEmpty()) prepare();
+        if (!unplaced.isEmpty()) findLongestLists();
         List<Operation> placed = new ArrayList<>();
         for (Operation operation : history.operations()) {
             if (placement.revisionOf(operation) >= 0 && !operation.isFail()) placed.add(operation);
@@ -64,25 +58,9 @@ final class Replay {
         for (Operation operation : placed) play(operation);
     }
 
-    /**
-     * Computes what is needed to place writes with an unknown outcome: the revision that each must
-     * follow, and the order of each list.
-     */
-    private void prepare() {
-        List<Operation> completed =
-                history.operations().stream()
-                        .filter(Operation::isOk)
-                        .sorted(Comparator.comparingLong(Operation::completed))
-                        .toList();
-        int next = 0;
-        long floor = 0;
-        for (Operation operation : placement.unplaced()) {
-            while (next < completed.size() && completed.get(next).precedes(operation)) {
-                floor = Math.max(floor, completed.get(next++).revision());
-            }
-            floors.put(operation.id(), floor);
-        }
-        for (Operation operation : completed) {
+    /** Finds the longest read of each list. It shows where appends with unknown outcomes belong. */
+    private void findLongestLists() {
+        for (Operation operation : placement.completed()) {
             List<Invocation> steps = operation.invocation().steps();
             List<Response> responses = operation.response().orElseThrow().steps();
             for (int i = 0; i < steps.size(); i++) {
@@ -114,11 +92,8 @@ final class Replay {
         if (!explains(operation, step, response)
                 && !isExplainedByUnknowns(operation, step, response, upTo)
                 && !isDoubtful(operation, step, response, upTo)) {
-            anomalies.add(
-                    new Anomaly(
-                            "unexplained reply",
-                            "at revision " + revision + " there is " + rows.describe(step),
-                            List.of(operation)));
+            String why = "at revision " + revision + " there is " + rows.describe(step);
+            placement.report("unexplained reply", why, operation);
             rows.believe(step, response);
         }
         boolean isDone =
@@ -141,9 +116,7 @@ final class Replay {
                 placement.unplaced().stream()
                         .map(Operation::invocation)
                         .anyMatch(
-                                invocation ->
-                                        invocation instanceof Invocation.PutIf putIf
-                                                && putIf.key().equals(key));
+                                it -> it instanceof Invocation.PutIf put && put.key().equals(key));
         if (hasUnknownConditions) doubtful.add(key);
         return hasUnknownConditions;
     }
@@ -156,10 +129,8 @@ final class Replay {
         if (certain.explains(get, response, 0, 0)) return true;
         for (Operation unknown : placement.unplaced()) {
             for (Invocation write : unknown.invocation().steps()) {
-                if (leaves(write, get, response)
-                        && canPrecede(unknown, operation, get.key(), upTo)) {
-                    return true;
-                }
+                if (!leaves(write, get, response)) continue;
+                if (canPrecede(unknown, operation, get.key(), upTo)) return true;
             }
         }
         return false;
@@ -167,29 +138,14 @@ final class Replay {
 
     private static boolean leaves(Invocation write, Invocation.Get get, Response response) {
         if (!write.onlyKey().equals(get.onlyKey())) return false;
-        return switch (write) {
-            case Invocation.Put put -> shows(response, put.value());
-            case Invocation.PutIf putIf -> shows(response, putIf.value());
-            case Invocation.Delete delete -> response instanceof Response.Absent;
-            default -> false;
-        };
+        if (write instanceof Invocation.Delete) return response instanceof Response.Absent;
+        return response instanceof Response.Found found
+                && write.writtenValue().equals(Optional.of(found.value()));
     }
 
-    private static boolean shows(Response response, String value) {
-        return response instanceof Response.Found found && found.value().equals(value);
-    }
-
-    /** The keys that the replay could neither explain nor prove wrong. */
+    /** The keys whose responses the replay could neither explain nor prove wrong. */
     Set<String> doubtful() {
         return doubtful;
-    }
-
-    /**
-     * For each write whose revision is unknown, by operation id: the revision that it must come
-     * after.
-     */
-    Map<Integer, Long> floors() {
-        return floors;
     }
 
     private void apply(Invocation step, long revision) {
@@ -222,7 +178,7 @@ final class Replay {
      * and by revision {@code upTo}.
      */
     private boolean canPrecede(Operation unknown, Operation operation, String key, long upTo) {
-        long after = Math.max(floors.get(unknown.id()), changed.getOrDefault(key, 0L));
+        long after = Math.max(placement.floor(unknown), changed.getOrDefault(key, 0L));
         return unknown.invoked() < operation.completed() && placement.isFreeBetween(after, upTo);
     }
 
@@ -235,15 +191,9 @@ final class Replay {
         String key = step.onlyKey().orElse("");
         List<String> order = longest.getOrDefault(key, List.of());
         List<String> list = rows.list(key);
-        int end =
-                switch (step) {
-                    case Invocation.ReadList read ->
-                            response instanceof Response.Elements(List<String> elements)
-                                    ? elements.size()
-                                    : 0;
-                    case Invocation.Append append -> order.size();
-                    default -> 0;
-                };
+        int end = step instanceof Invocation.Append ? order.size() : 0;
+        if (step instanceof Invocation.ReadList && response instanceof Response.Elements read)
+            end = read.elements().size();
         while (list.size() < end && list.size() < order.size()) {
             String element = order.get(list.size());
             if (step instanceof Invocation.Append append && append.element().equals(element))

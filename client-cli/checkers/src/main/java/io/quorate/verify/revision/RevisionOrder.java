@@ -2,12 +2,13 @@ package io.quorate.verify.revision;
 
 import io.quorate.verify.Anomaly;
 import io.quorate.verify.History;
+import io.quorate.verify.Level;
 import io.quorate.verify.Operation;
 import io.quorate.verify.Verdict;
 import io.quorate.verify.linearizability.Linearizability;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -36,15 +37,15 @@ public final class RevisionOrder {
 
     /** Checks all operations that are not known to have failed. */
     public static Verdict check(History history) {
-        Placement placement = Placement.of(history);
-        List<Anomaly> anomalies = placement.anomalies();
-        new RealTime(history, placement, anomalies).check();
-        Replay replay = new Replay(history, placement, anomalies);
+        var placement = new Placement(history);
+        for (Operation operation : history.operations()) checkRealTime(operation, placement);
+        var replay = new Replay(history, placement);
         replay.run();
+        List<Anomaly> anomalies = placement.anomalies();
         int reported = Math.min(anomalies.size(), ANOMALIES_MAX);
         Verdict verdict = Verdict.of(history.size(), anomalies.subList(0, reported));
         if (replay.doubtful().isEmpty()) return verdict;
-        IntervalNarrower narrowing = new IntervalNarrower(history, placement, replay.floors());
+        var narrowing = new IntervalNarrower(history, placement);
         for (String key : replay.doubtful()) {
             Verdict searched = Linearizability.check(history, key, narrowing::of);
             // The replay has already counted these operations as checked.
@@ -53,15 +54,26 @@ public final class RevisionOrder {
         return verdict;
     }
 
+    /** Compares an operation with the highest revision that was returned before it began. */
+    private static void checkRealTime(Operation operation, Placement placement) {
+        Level level = operation.invocation().readLevel().orElse(Level.LINEARIZABLE);
+        Optional<Operation> highest = placement.highestBefore(operation);
+        long revision = placement.revisionOf(operation);
+        if (level != Level.LINEARIZABLE || highest.isEmpty() || revision < 0) return;
+        long floor = highest.get().revision();
+        boolean isWrite = operation.mayHaveWritten();
+        if (isWrite ? revision > floor : revision >= floor) return;
+        String why = "revision %s, although revision %s had been answered before it began";
+        String name = isWrite ? "write in the past" : "stale read";
+        placement.report(name, why.formatted(revision, floor), highest.get(), operation);
+    }
+
     /**
      * Narrows each operation's interval to the position of its revision, to speed up {@link
      * Linearizability}. An order found this way counts only if the history {@linkplain #check
      * passes the revision check}.
      */
     public static UnaryOperator<Operation> places(History history) {
-        Placement placement = Placement.of(history);
-        Replay replay = new Replay(history, placement, new ArrayList<>());
-        replay.run();
-        return new IntervalNarrower(history, placement, replay.floors())::of;
+        return new IntervalNarrower(history, new Placement(history))::of;
     }
 }

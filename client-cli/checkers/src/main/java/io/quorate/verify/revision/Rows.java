@@ -13,10 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The content of all keys during the replay. This is the specification of the store, one operation
- * at a time.
- */
+/** A sequential model of the whole store: the content of all keys during a {@link Replay}. */
 final class Rows {
 
     private final NavigableMap<String, Response.Found> values = new TreeMap<>();
@@ -52,7 +49,7 @@ final class Rows {
                     value(key)
                             .map(row -> agree(row, response))
                             .orElseGet(() -> response instanceof Response.Absent);
-            case Invocation.Put put -> response instanceof Response.Stored;
+            case Invocation.Put _, Invocation.Append _ -> response instanceof Response.Stored;
             case Invocation.Delete(String key) ->
                     values.containsKey(key)
                             ? response instanceof Response.Deleted
@@ -61,16 +58,13 @@ final class Rows {
                     response instanceof Response.Stored
                             ? mayHold(key, condition)
                             : !mustHold(key, condition);
-            case Invocation.Append(String key, String element) ->
-                    response instanceof Response.Stored;
             case Invocation.ReadList(String key, Level level) ->
                     response instanceof Response.Elements(List<String> elements)
                             && elements.equals(list(key));
             case Invocation.Add(String key, long delta) ->
                     response instanceof Response.Stored
                             || isSum(response, sum(key) + delta, low, high);
-            case Invocation.ReadCounter(String key, Level level) ->
-                    isSum(response, sum(key), low, high);
+            case Invocation.ReadCounter read -> isSum(response, sum(read.key()), low, high);
             case Invocation.Range(String start, String end, Level level) ->
                     response instanceof Response.Pairs(List<Response.Pair> pairs)
                             && agree(start, end, pairs);
@@ -97,12 +91,8 @@ final class Rows {
         int i = 0;
         for (Map.Entry<String, Response.Found> row : within.entrySet()) {
             Response.Pair pair = pairs.get(i++);
-            boolean isSame =
-                    pair.key().equals(row.getKey())
-                            && agree(
-                                    row.getValue(),
-                                    new Response.Found(pair.value(), pair.modRevision()));
-            if (!isSame) return false;
+            var found = new Response.Found(pair.value(), pair.modRevision());
+            if (!pair.key().equals(row.getKey()) || !agree(row.getValue(), found)) return false;
         }
         return true;
     }
@@ -111,7 +101,7 @@ final class Rows {
         return end.isEmpty() ? values.tailMap(start, true) : values.subMap(start, true, end, false);
     }
 
-    /** What the response to a range says about each key, returned or not. */
+    /** Splits the response to a range into one response for each key, returned or not. */
     Map<String, Response> keyByKey(Invocation.Range range, Response.Pairs reply) {
         Map<String, Response> returned = new TreeMap<>();
         for (String key : within(range.start(), range.end()).keySet()) {
@@ -123,7 +113,7 @@ final class Rows {
         return returned;
     }
 
-    /** Whether a condition holds or may hold: the revision of an unknown write is not known. */
+    /** Whether a condition may hold. A key whose revision is unknown matches any revision. */
     boolean mayHold(String key, Condition condition) {
         Optional<Response.Found> row = value(key);
         return switch (condition) {
@@ -154,38 +144,25 @@ final class Rows {
             case Invocation.Delete(String key) -> values.remove(key);
             case Invocation.Append(String key, String element) -> list(key).add(element);
             case Invocation.Add(String key, long delta) -> sums.merge(key, delta, Long::sum);
-            case Invocation.Get get -> {}
-            case Invocation.ReadList read -> {}
-            case Invocation.ReadCounter read -> {}
-            case Invocation.Range range -> {}
+            case Invocation.Get _, Invocation.ReadList _ -> {}
+            case Invocation.ReadCounter _, Invocation.Range _ -> {}
             case Invocation.Transaction transaction ->
                     throw new IllegalArgumentException("a step is no transaction");
         }
     }
 
-    /**
-     * Continues with the state that a reply shows, so that one wrong reply is not reported again
-     * and again.
-     */
+    /** Adopts the state that a wrong read returned, so that one fault is reported only once. */
     void believe(Invocation step, Response response) {
-        switch (step) {
-            case Invocation.Get(String key, Level level) -> believe(key, response);
-            case Invocation.ReadList(String key, Level level) -> {
-                if (response instanceof Response.Elements(List<String> elements)) {
-                    lists.put(key, new ArrayList<>(elements));
-                }
-            }
-            case Invocation.ReadCounter(String key, Level level) -> {
-                if (response instanceof Response.Sum(long sum)) sums.put(key, sum);
-            }
-            default -> {}
+        if (step instanceof Invocation.Get get) {
+            if (response instanceof Response.Found found) values.put(get.key(), found);
+            else values.remove(get.key());
+        } else if (step instanceof Invocation.ReadList read
+                && response instanceof Response.Elements list) {
+            lists.put(read.key(), new ArrayList<>(list.elements()));
+        } else if (step instanceof Invocation.ReadCounter read
+                && response instanceof Response.Sum sum) {
+            sums.put(read.key(), sum.sum());
         }
-    }
-
-    private void believe(String key, Response response) {
-        setValue(
-                key,
-                response instanceof Response.Found found ? Optional.of(found) : Optional.empty());
     }
 
     /** The current content of the step's keys, for an anomaly's message. */

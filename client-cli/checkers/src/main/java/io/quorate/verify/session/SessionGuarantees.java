@@ -22,22 +22,8 @@ import java.util.TreeMap;
  */
 public final class SessionGuarantees {
 
-    private sealed interface Event {
-
-        record Invoked(Operation operation) implements Event {}
-
-        record Completed(Operation operation) implements Event {}
-
-        record Merged(Merge merge) implements Event {}
-
-        default long place() {
-            return switch (this) {
-                case Invoked(Operation operation) -> operation.invoked();
-                case Completed(Operation operation) -> operation.completed();
-                case Merged(Merge merge) -> merge.event();
-            };
-        }
-    }
+    /** What the checker does at a position in the order of all events of the history. */
+    private record Event(long position, Runnable action) {}
 
     /** The operations with the highest revision that a session has read and written. */
     private static final class SessionState {
@@ -90,26 +76,24 @@ public final class SessionGuarantees {
 
     /** Checks for each operation the guarantees that it has, also across merges of sessions. */
     public static Verdict check(History history, List<Merge> merges, Promises promises) {
+        var checker = new SessionGuarantees(promises);
         List<Event> events = new ArrayList<>();
         for (Operation operation : history.operations()) {
             if (!operation.isOk()) continue;
-            events.add(new Event.Invoked(operation));
-            events.add(new Event.Completed(operation));
+            events.add(new Event(operation.invoked(), () -> checker.checkInvoked(operation)));
+            events.add(
+                    new Event(
+                            operation.completed(),
+                            () -> checker.session(operation).add(operation)));
         }
-        for (Merge merge : merges) events.add(new Event.Merged(merge));
-        events.sort(Comparator.comparingLong(Event::place));
-        var checker = new SessionGuarantees(promises);
-        events.forEach(checker::happened);
+        for (Merge merge : merges) events.add(new Event(merge.event(), () -> checker.merge(merge)));
+        events.sort(Comparator.comparingLong(Event::position));
+        events.forEach(event -> event.action().run());
         return Verdict.of(checker.checked, checker.anomalies);
     }
 
-    private void happened(Event event) {
-        switch (event) {
-            case Event.Invoked(Operation operation) -> checkInvoked(operation);
-            case Event.Completed(Operation operation) -> session(operation).add(operation);
-            case Event.Merged(Merge merge) ->
-                    session("session " + merge.into()).add(session("session " + merge.from()));
-        }
+    private void merge(Merge merge) {
+        session("session " + merge.into()).add(session("session " + merge.from()));
     }
 
     private static String name(Operation operation) {

@@ -56,9 +56,7 @@ public final class WatchCheck {
     public static Verdict check(List<Change> changes, List<Watched> watchers) {
         var check = new WatchCheck(changes);
         for (Watched watched : watchers) check.new OfOne(watched).run();
-        return check.anomalies.isEmpty()
-                ? new Verdict.Holds(check.checked)
-                : new Verdict.Violated(check.anomalies);
+        return Verdict.of(check.checked, check.anomalies);
     }
 
     /** The check of one watcher. */
@@ -67,7 +65,7 @@ public final class WatchCheck {
         private final Watched watched;
         private final NavigableMap<Long, List<Shown.Event>> expected = new TreeMap<>();
 
-        /** All wanted changes up to this revision were delivered. */
+        /** The watcher has been checked up to this revision. */
         private long through;
 
         private boolean hasBegun;
@@ -77,11 +75,8 @@ public final class WatchCheck {
             for (int i = 0; i < changes.size(); i++) {
                 Change change = changes.get(i);
                 if (!watched.wants(change)) continue;
-                Optional<String> ended =
-                        switch (watched.previous()) {
-                            case SHOWN -> previous.get(i);
-                            case LEFT_OUT -> Optional.empty();
-                        };
+                boolean wantsPrevious = watched.previous() == Watched.Previous.SHOWN;
+                Optional<String> ended = wantsPrevious ? previous.get(i) : Optional.empty();
                 expected.computeIfAbsent(change.revision(), none -> new ArrayList<>())
                         .add(new Shown.Event(change.key(), change.value(), ended));
             }
@@ -112,11 +107,9 @@ public final class WatchCheck {
             missing(revision - 1);
             through = revision;
             List<Shown.Event> right = expected.getOrDefault(revision, List.of());
-            if (!right.equals(events)) {
-                add(
-                        what(right, events),
-                        "revision " + revision + " is shown as " + events + " and is " + right);
-            }
+            if (right.equals(events)) return;
+            String why = "revision " + revision + " is shown as " + events + " and is " + right;
+            add(what(right, events), why);
         }
 
         private void mark(long mark) {
@@ -132,21 +125,18 @@ public final class WatchCheck {
         private void begin(long behind) {
             hasBegun = true;
             through = behind;
-            if (behind < watched.floor()) {
-                add(
-                        "begins too early",
-                        "behind " + behind + ", and " + watched.floor() + " had been made");
-            }
+            if (behind >= watched.floor()) return;
+            String why = "behind " + behind + ", and " + watched.floor() + " had been made";
+            add("begins too early", why);
         }
 
         private void missing(long upTo) {
             if (upTo <= through) return;
-            expected.subMap(through, false, upTo, true)
-                    .forEach(
-                            (revision, events) ->
-                                    add(
-                                            "missed change",
-                                            "revision " + revision + " never came: " + events));
+            for (var missed : expected.subMap(through, false, upTo, true).entrySet()) {
+                add(
+                        "missed change",
+                        "revision " + missed.getKey() + " never came: " + missed.getValue());
+            }
         }
 
         private String what(List<Shown.Event> right, List<Shown.Event> shown) {
