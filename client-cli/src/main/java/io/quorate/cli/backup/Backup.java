@@ -16,12 +16,14 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -33,11 +35,8 @@ import java.util.concurrent.Future;
  */
 final class Backup {
 
-    /**
-     * What to do with a snapshot that may lack acknowledged writes, because no majority has
-     * confirmed that it is current.
-     */
-    enum Unconfirmed {
+    /** Whether to save or to refuse a backup that has a flaw. */
+    enum OnFlaw {
         SAVE,
         REFUSE
     }
@@ -47,16 +46,7 @@ final class Backup {
         private static final long serialVersionUID = 1L;
     }
 
-    /** What to do if the snapshots have a cross-group transaction in only some of its groups. */
-    enum Torn {
-        SAVE,
-        REFUSE
-    }
-
-    /**
-     * Thrown when snapshots are refused because they have a cross-group transaction in only some of
-     * its groups.
-     */
+    /** Thrown when a backup is refused because it has only parts of a cross-group transaction. */
     static final class NotWhole extends IOException {
         private static final long serialVersionUID = 1L;
     }
@@ -70,15 +60,22 @@ final class Backup {
 
     private final KvClient client;
     private final List<String> endpoints;
-    private final Unconfirmed unconfirmed;
-    private final Torn torn;
+    private final OnFlaw unconfirmed;
+    private final OnFlaw torn;
     private final SortedMap<Integer, SavedSnapshot> saved = new TreeMap<>();
 
     private final CopyOnWriteArrayList<String> doubts = new CopyOnWriteArrayList<>();
     private volatile List<MemberStatuses.Row> members = List.of();
     private Optional<String> whyTorn = Optional.empty();
 
-    Backup(KvClient client, List<String> endpoints, Unconfirmed unconfirmed, Torn torn) {
+    /**
+     * Prepares a backup.
+     *
+     * @param unconfirmed applies if no majority confirms that a snapshot has all acknowledged
+     *     writes
+     * @param torn applies if the snapshots have a transaction in only some of its groups
+     */
+    Backup(KvClient client, List<String> endpoints, OnFlaw unconfirmed, OnFlaw torn) {
         this.torn = torn;
         this.client = client;
         this.endpoints = endpoints;
@@ -100,9 +97,7 @@ final class Backup {
         return doubts;
     }
 
-    /**
-     * Why the backup has only parts of some transactions across groups; empty if it has them whole.
-     */
+    /** Why the backup has only parts of some cross-group transactions; empty if all are whole. */
     Optional<String> whyTorn() {
         return whyTorn;
     }
@@ -115,12 +110,9 @@ final class Backup {
             write(Groups.FIRST, snapshots.remove(Groups.FIRST), out);
             for (var other : first.otherGroups().entrySet()) {
                 int group = other.getKey();
-                write(
-                        group,
-                        first.rings().contains(group)
-                                ? takeRing(group, other.getValue())
-                                : stillHeld(group, other.getValue(), snapshots),
-                        out);
+                if (first.rings().contains(group))
+                    write(group, takeRing(group, other.getValue()), out);
+                else write(group, stillHeld(group, other.getValue(), snapshots), out);
             }
         }
         out.flush();
@@ -141,11 +133,9 @@ final class Backup {
         } catch (KvException lost) {
             take(group, keyspace, 1, snapshots);
             Optional<HeldSnapshot> later = snapshots.remove(group);
-            if (later.isEmpty()
-                    || later.get()
-                            .taken()
-                            .txnChecksums()
-                            .equals(earlier.get().taken().txnChecksums())) return later;
+            var checksums = earlier.get().taken().txnChecksums();
+            if (later.isEmpty() || later.get().taken().txnChecksums().equals(checksums))
+                return later;
             later.get().close();
             throw lost;
         }
@@ -179,16 +169,7 @@ final class Backup {
         for (Duration duration : PAUSES) {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
-            whyTorn =
-                    tears.stream()
-                            .findFirst()
-                            .map(
-                                    tear ->
-                                            "groups "
-                                                    + tear.group()
-                                                    + " and "
-                                                    + tear.other()
-                                                    + " differ in shared transactions");
+            whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
             // If the same mismatch recurs although all open transactions had finished, it is
             // permanent: a recovery from a lost majority has kept some transactions in only some of
             // their groups.
@@ -196,12 +177,11 @@ final class Backup {
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
         }
-        if (torn == Torn.REFUSE) throw new NotWhole();
+        if (torn == OnFlaw.REFUSE) throw new NotWhole();
     }
 
     /**
-     * Takes new snapshots of all groups while transactions are paused. Returns {@link
-     * TxnPause#isDrained}.
+     * Pauses transactions and takes all snapshots anew. Returns whether no transaction was open.
      */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
@@ -209,11 +189,7 @@ final class Backup {
         var groups = new TreeSet<>(known.keySet());
         groups.add(Groups.FIRST);
         try (var pause = TxnPause.begin(client, groups, pauseMax)) {
-            List<Take> takes = new ArrayList<>(List.of(() -> takeFirst(groups.size(), snapshots)));
-            known.forEach(
-                    (group, keyspace) ->
-                            takes.add(() -> take(group, keyspace, groups.size(), snapshots)));
-            runAll(takes);
+            takeConcurrently(groups, known, snapshots);
             snapshots.retain(snapshots.others().keySet());
             for (var other : snapshots.others().entrySet()) {
                 if (!known.containsKey(other.getKey()))
@@ -223,21 +199,21 @@ final class Backup {
         }
     }
 
-    private interface Take {
-        void run() throws IOException;
-    }
-
-    /** Runs the tasks concurrently, waits for all, and then throws the first failure. */
-    private static void runAll(List<Take> takes) throws IOException {
+    /** Takes the groups' snapshots concurrently, waits for all, and throws the first failure. */
+    private void takeConcurrently(
+            Set<Integer> groups, Map<Integer, String> keyspaces, GroupSnapshots snapshots)
+            throws IOException {
         List<Future<?>> results = new ArrayList<>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Take take : takes)
-                results.add(
-                        threads.submit(
-                                () -> {
-                                    take.run();
-                                    return take;
-                                }));
+            for (int group : groups) {
+                Callable<Integer> task =
+                        () -> {
+                            if (group == Groups.FIRST) takeFirst(groups.size(), snapshots);
+                            else take(group, keyspaces.get(group), groups.size(), snapshots);
+                            return group;
+                        };
+                results.add(threads.submit(task));
+            }
         }
         for (Future<?> result : results) {
             if (result.state() != Future.State.FAILED) continue;
@@ -273,9 +249,8 @@ final class Backup {
                     snapshots.doubts().isEmpty() || !status(group).leader().isEmpty();
             OptionalLong acknowledged =
                     mayHaveLeader ? acknowledged(group, keyspace) : OptionalLong.empty();
-            snapshots.add(
-                    number,
-                    new GroupBackup(group, keyspace, status(group)).take(acknowledged, atOnce));
+            var source = new GroupBackup(group, keyspace, status(group));
+            snapshots.add(number, source.take(acknowledged, atOnce));
         } catch (KvException failed) {
             if (!hasEnded(failed)) throw failed;
         }
@@ -292,9 +267,7 @@ final class Backup {
         }
     }
 
-    /**
-     * Whether trying another member is useless: the keyspace was deleted, or the command canceled.
-     */
+    /** Whether retrying elsewhere is useless: the keyspace is deleted, or Ctrl-C was pressed. */
     static boolean isFinal(KvException why) {
         return hasEnded(why) || why.reason() == Reason.CANCELLED;
     }
@@ -304,7 +277,7 @@ final class Backup {
     }
 
     private void requireUpToDate(List<String> found) throws NotUpToDate {
-        if (found.isEmpty() || unconfirmed == Unconfirmed.SAVE) return;
+        if (found.isEmpty() || unconfirmed == OnFlaw.SAVE) return;
         doubts.addAllAbsent(found);
         throw new NotUpToDate();
     }

@@ -12,27 +12,19 @@ import io.quorate.client.RequestOptions;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Chooses the member from which to back up a consensus group, and takes its snapshot. */
-final class GroupBackup {
-
-    private final KvClient group;
-    private final String keyspace;
-    private final MemberStatus asked;
-
-    /**
-     * @param asked the status of the first endpoint that answers
-     */
-    GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
-        this.group = group;
-        this.keyspace = keyspace;
-        this.asked = asked;
-    }
+/**
+ * Chooses the member from which to back up a consensus group, and takes its snapshot.
+ *
+ * @param asked the status of the first endpoint that answers
+ */
+record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
      * Takes a snapshot at a member that has the confirmed revision, preferably the leader. If there
@@ -44,22 +36,16 @@ final class GroupBackup {
      */
     HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
         Predicate<MemberStatus> hasState = status -> status.appliedIndex() > 0;
+        Predicate<MemberStatus> isCurrent =
+                status -> status.header().revision() >= acknowledged.getAsLong();
         Optional<MemberStatus> complete =
-                acknowledged.isEmpty()
-                        ? Optional.empty()
-                        : find(
-                                hasState.and(
-                                        status ->
-                                                status.header().revision()
-                                                        >= acknowledged.getAsLong()));
+                acknowledged.isEmpty() ? Optional.empty() : find(hasState.and(isCurrent));
         MemberStatus source =
                 complete.or(() -> Optional.of(asked).filter(hasState))
                         .or(() -> find(hasState))
                         .orElseThrow(this::onlyInTheLog);
-        long nanos =
-                Math.min(
-                        group.options().timeoutNanos() * atOnce,
-                        RequestOptions.TIMEOUT_MAX.toNanos());
+        long wanted = group.options().timeoutNanos() * atOnce;
+        long nanos = Math.min(wanted, RequestOptions.TIMEOUT_MAX.toNanos());
         MemberSnapshots member =
                 group.with(group.options().withTimeout(Duration.ofNanos(nanos)))
                         .atMember(source.header().node())
@@ -77,20 +63,15 @@ final class GroupBackup {
                         .formatted(acknowledged.getAsLong(), keyspace));
     }
 
-    /**
-     * The first matching member, trying the leader, the endpoint that answered, then the others.
-     */
-    private Optional<MemberStatus> find(Predicate<MemberStatus> fits) {
-        List<Peer> members =
-                asked.members().stream()
-                        .sorted(
-                                Comparator.comparing(
-                                                (Peer peer) -> !peer.id().equals(asked.leader()))
-                                        .thenComparing(peer -> !isAsked(peer))
-                                        .thenComparing(peer -> !peer.connected()))
-                        .toList();
+    /** Finds a member that meets a condition. Tries the leader first, then the asked member. */
+    private Optional<MemberStatus> find(Predicate<MemberStatus> condition) {
+        List<Peer> members = new ArrayList<>(asked.members());
+        members.sort(
+                Comparator.comparing((Peer peer) -> !peer.id().equals(asked.leader()))
+                        .thenComparing(peer -> !isAsked(peer))
+                        .thenComparing(peer -> !peer.connected()));
         for (Peer peer : members) {
-            Optional<MemberStatus> status = status(peer).filter(fits);
+            Optional<MemberStatus> status = status(peer).filter(condition);
             if (status.isPresent()) return status;
         }
         return Optional.empty();

@@ -21,13 +21,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class GroupSnapshots implements AutoCloseable {
 
+    /** How often to touch each snapshot. A member deletes one that is idle for a minute. */
     private static final long KEEP_ALIVE_SECONDS = 15;
 
     /**
      * Two groups of which one has cross-group transactions that the other lacks, and the difference
      * between their checksums.
      */
-    record Tear(int group, int other, long difference) {}
+    record Tear(int group, int other, long difference) {
+
+        String describe() {
+            return "groups " + group + " and " + other + " differ in shared transactions";
+        }
+    }
 
     private final Map<Integer, HeldSnapshot> held = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService timer =
@@ -36,15 +42,13 @@ final class GroupSnapshots implements AutoCloseable {
     GroupSnapshots() {
         var _ =
                 timer.scheduleWithFixedDelay(
-                        () ->
-                                held.values()
-                                        .forEach(
-                                                its -> {
-                                                    var _ = its.touch();
-                                                }),
-                        KEEP_ALIVE_SECONDS,
-                        KEEP_ALIVE_SECONDS,
-                        TimeUnit.SECONDS);
+                        this::keepAlive, KEEP_ALIVE_SECONDS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void keepAlive() {
+        for (HeldSnapshot snapshot : held.values()) {
+            var _ = snapshot.touch();
+        }
     }
 
     void add(int group, HeldSnapshot snapshot) {
@@ -85,16 +89,16 @@ final class GroupSnapshots implements AutoCloseable {
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();
         Set<Tear> tears = new LinkedHashSet<>();
-        held.forEach(
-                (group, its) -> {
-                    for (int other : its.taken().txnChecksums().keySet()) {
-                        int low = Math.min(group, other);
-                        int high = Math.max(group, other);
-                        long difference = checksum(low, high) - checksum(high, low);
-                        if (difference != 0 && (held.containsKey(other) || other > last))
-                            tears.add(new Tear(low, high, difference));
-                    }
-                });
+        for (var snapshot : held.entrySet()) {
+            int group = snapshot.getKey();
+            for (int other : snapshot.getValue().taken().txnChecksums().keySet()) {
+                int low = Math.min(group, other);
+                int high = Math.max(group, other);
+                long difference = checksum(low, high) - checksum(high, low);
+                if (difference != 0 && (held.containsKey(other) || other > last))
+                    tears.add(new Tear(low, high, difference));
+            }
+        }
         return tears;
     }
 

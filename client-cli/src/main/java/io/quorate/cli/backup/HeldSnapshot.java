@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A snapshot of one group that a member holds for kvctl.
+ * A snapshot of one group, which a member keeps on its disk until kvctl has downloaded it.
  *
- * @param doubt why it may lack writes that were acknowledged before; empty if it has them all
+ * @param doubt why the snapshot may lack acknowledged writes; empty if it has them all
  */
 record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String> doubt)
         implements AutoCloseable {

@@ -1,7 +1,7 @@
 package io.quorate.cli.backup;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.status.MemberStatuses;
+import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -33,7 +33,7 @@ final class RingBackup {
     /** How long to wait for anti-entropy to bring one replica up to date. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The longest wait for a replica that has just failed to give its status. */
+    /** The timeout for reading all replicas if one of them has just failed a status request. */
     private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 
     private static final long PAUSE_NANOS = 100_000_000;
@@ -45,25 +45,22 @@ final class RingBackup {
     /** Why the requests of the last attempt failed. */
     private final Set<String> failures = new TreeSet<>();
 
-    /**
-     * @param group a client of the keyspace's ring
-     */
     RingBackup(KvClient group, String keyspace) {
         this.group = group;
         this.keyspace = keyspace;
     }
 
     /**
-     * @throws IOException if none of the members is a serving replica
+     * Takes the snapshot. Throws an {@link IOException} if none of the keyspace's replicas answers.
      */
-    HeldSnapshot take(List<MemberStatuses.Row> members) throws IOException {
+    HeldSnapshot take(List<Row> members) throws IOException {
         Ring ring = group.keyspaces().describe(keyspace).keyspace().ring().orElseThrow();
+        Comparator<Row> bestFirst =
+                Comparator.comparing((Row one) -> one.status().isEmpty())
+                        .thenComparing(one -> !ring.replicas().contains(one.id()));
         List<MemberSnapshots> candidates =
                 members.stream()
-                        .sorted(
-                                Comparator.comparing(
-                                                (MemberStatuses.Row one) -> one.status().isEmpty())
-                                        .thenComparing(one -> !ring.replicas().contains(one.id())))
+                        .sorted(bestFirst)
                         .map(one -> one.through(group).snapshotsOf(one.address()))
                         .toList();
         Optional<Token> acknowledged = acknowledged(ring, members);
@@ -71,16 +68,13 @@ final class RingBackup {
                 acknowledged.flatMap(all -> replicaWith(all, candidates));
         Optional<String> doubt =
                 complete.isPresent() ? Optional.empty() : Optional.of(doubt(acknowledged));
-        MemberSnapshots member =
-                complete.or(() -> replicaWith(Token.NONE, candidates))
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "no replica of keyspace '"
-                                                        + keyspace
-                                                        + "' answers; it is on "
-                                                        + String.join(", ", ring.replicas())));
-        return new HeldSnapshot(member, Futures.await(member.takeWithChecksums()), doubt);
+        Optional<MemberSnapshots> member = complete.or(() -> replicaWith(Token.NONE, candidates));
+        if (member.isEmpty()) {
+            String where = "; it is on " + String.join(", ", ring.replicas());
+            throw new IOException("no replica of keyspace '" + keyspace + "' answers" + where);
+        }
+        return new HeldSnapshot(
+                member.get(), Futures.await(member.get().takeWithChecksums()), doubt);
     }
 
     private String doubt(Optional<Token> acknowledged) {
@@ -96,27 +90,18 @@ final class RingBackup {
      * A session token that covers all writes made with the keyspace's write quorum W, and weaker
      * writes too if all replicas answer.
      */
-    private Optional<Token> acknowledged(Ring ring, List<MemberStatuses.Row> members) {
+    private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
         List<String> answering =
-                members.stream()
-                        .filter(one -> one.status().isPresent())
-                        .map(MemberStatuses.Row::id)
-                        .toList();
+                members.stream().filter(one -> one.status().isPresent()).map(Row::id).toList();
         boolean isOneSilent = !answering.containsAll(ring.replicas());
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
-        return readAll(ring.replicas().size(), forAll)
-                // Otherwise read only enough replicas to overlap every write quorum. That is unsafe
-                // while the keyspace is being altered: writes made with the old W may be on fewer
-                // replicas.
-                .or(
-                        () ->
-                                ring.target().isPresent()
-                                        ? Optional.empty()
-                                        : readAll(
-                                                Math.max(1, ring.copies() - ring.w() + 1),
-                                                timeout));
+        Optional<Token> ofAll = readAll(ring.replicas().size(), forAll);
+        // If that fails, read only enough replicas to overlap every write quorum. That is unsafe
+        // while the keyspace is being altered: writes made with the old W may be on fewer replicas.
+        if (ofAll.isPresent() || ring.target().isPresent()) return ofAll;
+        return readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout);
     }
 
     private Optional<Token> readAll(int r, Duration timeout) {

@@ -22,7 +22,7 @@ record SavedSnapshot(long term, long index, long revision, List<SavedFile> files
     @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
     record SavedFile(String name, long bytes, byte[] hash) {}
 
-    /** The file is not a complete snapshot. The message says why. */
+    /** A backup file is corrupt or incomplete. The message says why. */
     static final class CorruptException extends IOException {
 
         private static final long serialVersionUID = 1L;

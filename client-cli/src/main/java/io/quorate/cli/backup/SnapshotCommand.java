@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.backup.Backup.OnFlaw;
 import io.quorate.cli.base.Directories;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
@@ -110,20 +111,15 @@ public final class SnapshotCommand extends Subcommand {
             throw usageError("only 'save' takes --up-to-date");
         if (allowsTorn && action == Action.status)
             throw usageError("only 'save' takes --allow-torn");
-        return switch (action) {
-            case save -> isStream() ? stream(client, streams) : save(client, streams);
-            case status -> status(streams);
-        };
+        if (action == Action.status) return status(streams);
+        if (!isStream()) return save(client, streams);
+        if (streams.outIsTerminal())
+            throw usageError("a backup is not text: send it to a file or a pipe");
+        return save(client, Optional.empty(), streams);
     }
 
     private boolean isStream() {
         return file.toString().equals("-");
-    }
-
-    private int stream(KvClient client, Streams streams) throws IOException {
-        if (streams.outIsTerminal())
-            throw usageError("a backup is not text: send it to a file or a pipe");
-        return save(client, Optional.empty(), streams);
     }
 
     private int save(KvClient client, Streams streams) throws IOException {
@@ -134,12 +130,8 @@ public final class SnapshotCommand extends Subcommand {
         try {
             Files.createFile(temp, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         } catch (IOException nowhere) {
-            throw new IOException(
-                    file
-                            + " cannot be created: "
-                            + FileErrors.reason(nowhere)
-                            + "; nothing was saved",
-                    nowhere);
+            String why = file + " cannot be created: " + FileErrors.reason(nowhere);
+            throw new IOException(why + "; nothing was saved", nowhere);
         }
         try {
             return save(client, Optional.of(temp), streams);
@@ -150,13 +142,9 @@ public final class SnapshotCommand extends Subcommand {
 
     /** Writes the backup through the temporary file, or to standard output if there is none. */
     private int save(KvClient client, Optional<Path> temp, Streams streams) throws IOException {
-        var unconfirmed = wantsUpToDate ? Backup.Unconfirmed.REFUSE : Backup.Unconfirmed.SAVE;
-        var backup =
-                new Backup(
-                        client,
-                        globals().endpoints(),
-                        unconfirmed,
-                        allowsTorn ? Backup.Torn.SAVE : Backup.Torn.REFUSE);
+        OnFlaw unconfirmed = wantsUpToDate ? OnFlaw.REFUSE : OnFlaw.SAVE;
+        OnFlaw torn = allowsTorn ? OnFlaw.SAVE : OnFlaw.REFUSE;
+        var backup = new Backup(client, globals().endpoints(), unconfirmed, torn);
         try {
             if (temp.isPresent()) writeFile(backup, temp.get());
             else backup.writeTo(streams.out());
@@ -165,17 +153,12 @@ public final class SnapshotCommand extends Subcommand {
             printDoubts(backup, streams);
             return ExitCode.NOT_FOUND_OR_REFUSED;
         } catch (Backup.NotWhole refused) {
-            return refuse(
-                    "TORN",
-                    backup.whyTorn().orElseThrow()
-                            + "; nothing was saved. See 'kvctl transactions list',"
-                            + " or use --allow-torn",
-                    streams);
+            String advice = "See 'kvctl transactions list', or use --allow-torn";
+            String why = backup.whyTorn().orElseThrow() + "; nothing was saved. " + advice;
+            return refuse("TORN", why, streams);
         } catch (FileAlreadyExistsException another) {
-            return refuse(
-                    "FILE_EXISTS",
-                    "another process has created the file " + file + " meanwhile",
-                    streams);
+            String why = "another process has created the file " + file + " meanwhile";
+            return refuse("FILE_EXISTS", why, streams);
         } catch (IOException failed) {
             String result = isStream() ? "; the output is no backup" : "; nothing was saved";
             throw new IOException(FileErrors.message(failed) + result, failed);
@@ -185,15 +168,8 @@ public final class SnapshotCommand extends Subcommand {
         if (isStream()) streams.err().println(report);
         else streams.line(report);
         if (!backup.isUpToDate()) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
-        backup.whyTorn()
-                .ifPresent(
-                        why ->
-                                streams.err()
-                                        .println(
-                                                "kvctl snapshot: the backup has only"
-                                                        + " parts of some transactions: "
-                                                        + why
-                                                        + "."));
+        String warning = "kvctl snapshot: the backup has only parts of some transactions: ";
+        backup.whyTorn().ifPresent(why -> streams.err().println(warning + why + "."));
         printDoubts(backup, streams);
         return ExitCode.DONE;
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Stops groups from starting cross-group transactions while their snapshots are taken. The pause
- * may fail unnoticed, as when a leader changes, so only the snapshots show whether it worked.
+ * Stops groups from starting cross-group transactions while a backup takes their snapshots. The
+ * pause can end unnoticed, as when a leader changes, so the backup still compares the snapshots.
  */
 final class TxnPause implements AutoCloseable {
 
@@ -64,7 +64,7 @@ final class TxnPause implements AutoCloseable {
         return pause;
     }
 
-    /** Whether all groups have answered, and had no open transaction left. */
+    /** Whether every group has confirmed the pause and has no open transaction left. */
     boolean isDrained() {
         return isDrained;
     }

@@ -197,11 +197,8 @@ public final class BenchCommand extends Subcommand {
             if (verb == Verb.load) print(report, streams);
             return ExitCode.DONE;
         }
-        streams.err()
-                .println(
-                        "kvctl bench: some keys could not be stored, so nothing was measured: "
-                                + report.errors()
-                                + ". See 'kvctl status'.");
+        String failed = "kvctl bench: some keys could not be stored, so nothing was measured: ";
+        streams.err().println(failed + report.errors() + ". See 'kvctl status'.");
         return KvTarget.mayHaveStored(report) ? ExitCode.OUTCOME_UNKNOWN : ExitCode.UNREACHABLE;
     }
 
@@ -241,11 +238,8 @@ public final class BenchCommand extends Subcommand {
                         report.millisAt(99),
                         report.millisAt(99.9),
                         report.millisAt(100)));
-        streams.line("errors: " + report.errorCount() + errorsByKind(report));
-    }
-
-    private static String errorsByKind(BenchReport report) {
-        return report.errors().isEmpty() ? "" : " " + report.errors();
+        String byKind = report.errors().isEmpty() ? "" : " " + report.errors();
+        streams.line("errors: " + report.errorCount() + byKind);
     }
 
     private String json(BenchReport report) {

@@ -42,7 +42,7 @@ public final class ClosedLoop {
     private volatile long completed;
 
     /**
-     * A load on a target.
+     * Prepares a load on a target.
      *
      * @param clients how many requests are outstanding at any time
      * @param keys how many keys the requests use, evenly and at random
@@ -108,7 +108,7 @@ public final class ClosedLoop {
     }
 
     private void startClients() {
-        for (int i = 0; i < clients; i++) new Client().start();
+        for (int i = 0; i < clients; i++) new Client().issue();
         endIfIdle();
     }
 
@@ -131,20 +131,12 @@ public final class ClosedLoop {
         ended.countDown();
     }
 
-    private long pick() {
-        return inOrder ? next : random.nextLong(keys);
-    }
-
-    /** One of the clients: it has at most one request outstanding. */
+    /** A simulated client, which has at most one request in flight. */
     private final class Client implements Target.Completion {
 
         private long startedNanos;
         private boolean issuing;
         private boolean endedWithin;
-
-        void start() {
-            issue();
-        }
 
         /**
          * Issues the next request. Loops if a request completes synchronously, because recursion
@@ -155,7 +147,7 @@ public final class ClosedLoop {
             do {
                 endedWithin = false;
                 if (phase == Phase.ENDING || next >= limit) break;
-                long n = pick();
+                long n = inOrder ? next : random.nextLong(keys);
                 next++;
                 outstanding++;
                 startedNanos = System.nanoTime();

@@ -25,18 +25,10 @@ public final class KvTarget {
     private final Bytes[] values;
 
     /**
-     * A target that sends its requests through a client.
-     *
-     * @param valueBytes the size of each value
-     */
-    public KvTarget(KvClient client, int valueBytes) {
-        this(List.of(client), valueBytes);
-    }
-
-    /**
      * A target that spreads its keys evenly over keyspaces.
      *
      * @param keyspaces views of one client, so that one thread completes all requests
+     * @param valueBytes the size of each value
      */
     public KvTarget(List<KvClient> keyspaces, int valueBytes) {
         this.keyspaces = List.copyOf(keyspaces);
@@ -52,15 +44,12 @@ public final class KvTarget {
         withSiblings.set(keyspace);
     }
 
-    /** The key of a number. All stores that are compared use the same keys. */
+    /** The key with the number {@code n}. Benchmarks of other stores use the same keys. */
     public static String key(long n) {
         return new String(keyBytes(n), StandardCharsets.US_ASCII);
     }
 
-    /**
-     * Makes the key anew for each request: ten million keys would take more memory than the server
-     * does.
-     */
+    /** Builds the key for each request, because ten million cached keys take too much memory. */
     private static byte[] keyBytes(long n) {
         byte[] key = KEY_OF_ZERO.clone();
         long left = n;
@@ -71,14 +60,14 @@ public final class KvTarget {
         return key;
     }
 
-    /** The value of a number: bytes without a pattern. */
+    /** The value with the number {@code n}: pseudo-random bytes, which do not compress. */
     public static byte[] value(long n, int bytes) {
         byte[] value = new byte[bytes];
         new SplittableRandom(n).nextBytes(value);
         return value;
     }
 
-    /** Stores a value under the key of each number. */
+    /** A target whose requests are puts. */
     public Target puts() {
         return new Requests() {
             @Override
@@ -102,7 +91,7 @@ public final class KvTarget {
                         .anyMatch(kind -> !kind.startsWith(Outcome.NOT_DONE + " "));
     }
 
-    /** Reads the key of each number, at the client's consistency level. */
+    /** A target whose requests are gets, at the client's consistency level. */
     public Target gets() {
         return new Requests() {
             @Override

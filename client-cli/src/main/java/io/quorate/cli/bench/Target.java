@@ -1,6 +1,6 @@
 package io.quorate.cli.bench;
 
-/** The store that a load measures. */
+/** A store under test, to which {@link ClosedLoop} sends its requests. */
 public interface Target {
 
     /**
@@ -11,7 +11,7 @@ public interface Target {
      */
     void issue(long n, Completion done);
 
-    /** Runs a task on the thread that completions come from. */
+    /** Runs a task on the thread that calls the {@link Completion}s. */
     void execute(Runnable task);
 
     /** Receives the outcome of a request. */

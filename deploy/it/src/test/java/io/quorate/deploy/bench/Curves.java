@@ -91,7 +91,7 @@ final class Curves extends Scenario {
                 KvClient client = connect(cluster)) {
             begin("keys");
             for (int keys : keyCounts) {
-                Target puts = new KvTarget(client, VALUE_BYTES).puts();
+                Target puts = new KvTarget(List.of(client), VALUE_BYTES).puts();
                 checked(new ClosedLoop(puts, LOADING_CALLERS, keys).once());
                 point(keys, cluster, puts, CALLERS, keys);
             }
@@ -105,14 +105,19 @@ final class Curves extends Scenario {
             for (int bytes : valueSizes) {
                 int callers = Math.clamp(IN_FLIGHT_BYTES_MAX / bytes, 1, CALLERS);
                 int keys = Math.clamp(16L * IN_FLIGHT_BYTES_MAX / bytes, 1, KEYS);
-                point(bytes, cluster, new KvTarget(client, bytes).puts(), callers, keys);
+                point(bytes, cluster, new KvTarget(List.of(client), bytes).puts(), callers, keys);
             }
         }
         begin("members");
         for (int members : memberCounts) {
             try (Cluster cluster = start(members);
                     KvClient client = connect(cluster)) {
-                point(members, cluster, new KvTarget(client, VALUE_BYTES).puts(), CALLERS, KEYS);
+                point(
+                        members,
+                        cluster,
+                        new KvTarget(List.of(client), VALUE_BYTES).puts(),
+                        CALLERS,
+                        KEYS);
             }
         }
         for (Path chart : charts) Files.writeString(chart, CurveChart.svg(curves));
@@ -136,7 +141,7 @@ final class Curves extends Scenario {
         Cluster cluster = Cluster.ofKvd(Distribution.home(), directory(), members, PATIENT);
         try (KvClient client = connect(cluster)) {
             run(
-                    new KvTarget(client, VALUE_BYTES).puts(),
+                    new KvTarget(List.of(client), VALUE_BYTES).puts(),
                     CALLERS,
                     keyCounts.getFirst(),
                     warmup * members);

@@ -29,7 +29,7 @@ final class PhasedLoad {
 
     PhasedLoad(List<String> endpoints, int clients, int keys) {
         client = unbatchedClient(endpoints, Duration.ofSeconds(30));
-        var target = new KvTarget(client, 256);
+        var target = new KvTarget(List.of(client), 256);
         loops = () -> new ClosedLoop(target.puts(), clients, keys);
     }
 
