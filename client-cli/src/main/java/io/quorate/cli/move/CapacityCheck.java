@@ -71,10 +71,10 @@ final class CapacityCheck {
         if (!entry.ttl().lease().isEmpty()) sharedLeases.add(entry.ttl().lease());
         else if (!(entry.ttl() instanceof KeyTtl.Endless)) ownLeases.add(entry.key());
         if (ownLeases.size() + sharedLeases.size() > LEASES_MAX) {
-            String why =
-                    "a group holds %s leases, and each key with its own time to live takes one";
+            String limit = "the import would stop: a group holds " + LEASES_MAX + " leases";
             throw new MoveException(
-                    Why.TOO_MANY_LEASES, "the import would stop: " + why.formatted(LEASES_MAX));
+                    Why.TOO_MANY_LEASES,
+                    limit + ", and each key with its own time to live takes one");
         }
     }
 

@@ -47,7 +47,7 @@ public final class DataTypeWorkload {
      * and once the amounts are used up, the callers move to a new key.
      *
      * @param replicas the read and write quorum that {@code store} is set to
-     * @throws KvException if it failed
+     * @throws io.quorate.client.KvException if it failed
      */
     public Header work(Kv store, int replicas, RandomGenerator random) {
         long number = operations.getAndIncrement();
@@ -89,7 +89,7 @@ public final class DataTypeWorkload {
     /**
      * Reads all keys at the end of a run, so that a lost write shows in the history.
      *
-     * @throws KvException if the read failed
+     * @throws io.quorate.client.KvException if the read failed
      */
     public void readAll(Kv store, int replicas) {
         long begun = System.nanoTime();

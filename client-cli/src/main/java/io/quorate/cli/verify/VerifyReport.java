@@ -82,9 +82,9 @@ record VerifyReport(
         var reads = new StringJoiner(", ", "reads answered by ", "");
         last.run().readsByNode().forEach((node, count) -> reads.add(node + ": " + count));
         streams.line(reads.toString());
-        String earlier = "this was round %s; all guarantees held in the %s operations before it";
-        if (last.number() > 1)
-            streams.line(earlier.formatted(last.number(), last.earlierOperations()));
+        if (last.number() == 1) return;
+        String held = "all guarantees held in the " + last.earlierOperations() + " operations";
+        streams.line("this was round " + last.number() + "; " + held + " before it");
     }
 
     private static String millis(double millis) {

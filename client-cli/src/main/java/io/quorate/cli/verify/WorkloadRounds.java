@@ -59,7 +59,7 @@ final class WorkloadRounds {
     /**
      * Runs until the clients have worked for the whole time, or until a round does not pass.
      *
-     * @throws KvException if a round could not begin
+     * @throws io.quorate.client.KvException if a round could not begin
      */
     Last run() {
         Duration left = settings.time();

@@ -156,8 +156,12 @@ final class Versions {
                 var version = new Element(read.key(), last);
                 Operation other = updated.putIfAbsent(version, transaction.operation());
                 if (other == null) continue;
-                String why = "both read the same version of list %s, and both appended to it";
-                add("lost update", why.formatted(read.key()), other, transaction.operation());
+                String why = "both read the same version of list " + read.key();
+                add(
+                        "lost update",
+                        why + ", and both appended to it",
+                        other,
+                        transaction.operation());
             }
         }
     }

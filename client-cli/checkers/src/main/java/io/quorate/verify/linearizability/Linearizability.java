@@ -129,8 +129,9 @@ public final class Linearizability {
                 yield new Verdict.Violated(List.of(anomaly));
             }
             case OUT_OF_STEPS -> {
-                String why = "key %s: no order of its %s operations found within %s steps";
-                yield new Verdict.Undecided(why.formatted(key, operations.size(), stepsMax));
+                String what = "key " + key + ": no order of its " + operations.size();
+                yield new Verdict.Undecided(
+                        what + " operations found within " + stepsMax + " steps");
             }
         };
     }

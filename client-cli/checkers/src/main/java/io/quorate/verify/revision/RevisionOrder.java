@@ -63,9 +63,9 @@ public final class RevisionOrder {
         long floor = highest.get().revision();
         boolean isWrite = operation.mayHaveWritten();
         if (isWrite ? revision > floor : revision >= floor) return;
-        String why = "revision %s, although revision %s had been answered before it began";
+        String why = "although revision " + floor + " had been answered before it began";
         String name = isWrite ? "write in the past" : "stale read";
-        placement.report(name, why.formatted(revision, floor), highest.get(), operation);
+        placement.report(name, "revision " + revision + ", " + why, highest.get(), operation);
     }
 
     /**

@@ -92,8 +92,8 @@ public final class EtcdSource implements Source {
     private List<String> warnings(long copied) {
         long latest = etcd.readKey(readableKey).getHeader().getRevision();
         if (latest == copied) return List.of();
-        String warning = "etcd has changed meanwhile: kvctl read revision %s, and etcd is at %s";
-        return List.of(warning.formatted(copied, latest));
+        String read = "kvctl read revision " + copied;
+        return List.of("etcd has changed meanwhile: " + read + ", and etcd is at " + latest);
     }
 
     private static Bytes successor(Bytes key) {
