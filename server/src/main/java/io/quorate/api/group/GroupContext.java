@@ -5,14 +5,21 @@ import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMemory;
+import io.quorate.core.NodeId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Responses;
+import io.quorate.v1.ResponseHeader;
 
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 /**
  * What the services of one consensus group share: access to its replica, and the builders of
@@ -51,5 +58,25 @@ public record GroupContext(
             StreamObserver<?> call,
             BiConsumer<KeyValueMachine, ReplicaPosition> then) {
         mailbox.post(new ReplicaInput.Read(level, ReadCallback.of(then, failures.failing(call))));
+    }
+
+    /**
+     * The callback that responds to a call when a change of the members or of the leader ends.
+     *
+     * @param response builds the response from its header and the current leader
+     */
+    public <T> ChangeCallback responding(
+            StreamObserver<T> call, BiFunction<ResponseHeader, Optional<NodeId>, T> response) {
+        return new ChangeCallback() {
+            @Override
+            public void done(ReplicaPosition position, Optional<NodeId> leader) {
+                Responses.send(call, response.apply(headers.ofChange(position), leader));
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                Responses.fail(call, failures.of(failure));
+            }
+        };
     }
 }

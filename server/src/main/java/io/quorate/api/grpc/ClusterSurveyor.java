@@ -37,7 +37,10 @@ final class ClusterSurveyor {
 
     private static final long ROUND_MILLIS = 100;
 
-    /** The limit on concurrent surveys. Each calls every peer, and only operators need one. */
+    /**
+     * The limit on concurrent surveys. Each survey calls every peer, and only operators start
+     * surveys.
+     */
     private static final int OPEN_MAX = 8;
 
     private final ServiceContext node;
@@ -106,12 +109,10 @@ final class ClusterSurveyor {
 
     private void round(Set<NodeId> nodes, Consumer<Map<NodeId, ListGroupsResponse>> then) {
         Map<NodeId, CompletableFuture<ListGroupsResponse>> calls = new TreeMap<>();
-        node.links()
-                .reachable()
-                .forEach(
-                        (peer, address) -> {
-                            if (nodes.contains(peer)) calls.put(peer, request(peer, address));
-                        });
+        for (var peer : node.links().reachable().entrySet()) {
+            if (nodes.contains(peer.getKey()))
+                calls.put(peer.getKey(), request(peer.getKey(), peer.getValue()));
+        }
         NodeId self = node.links().self().node();
         if (nodes.contains(self))
             calls.put(self, CompletableFuture.completedFuture(localService.list(Permit.NODE)));

@@ -1,7 +1,9 @@
 package io.quorate.api.grpc;
 
 import io.grpc.BindableService;
+import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.GroupCalls;
 import io.quorate.api.etcd.EtcdApi;
@@ -9,139 +11,132 @@ import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.api.group.ViewReads;
 import io.quorate.api.kv.KvService;
 import io.quorate.api.kv.MultiTxns;
 import io.quorate.api.kv.Pipelines;
 import io.quorate.api.lock.ElectionsService;
 import io.quorate.api.lock.LockContext;
 import io.quorate.api.lock.LocksService;
+import io.quorate.api.users.AccountChanges;
+import io.quorate.api.users.AuthService;
+import io.quorate.api.users.RolesService;
 import io.quorate.api.users.RootAccount;
+import io.quorate.api.users.UsersService;
 import io.quorate.api.watch.WatchService;
 import io.quorate.api.watch.WireEventCache;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.directory.Directory;
-import io.quorate.peer.GrpcPeers;
+import io.quorate.core.engine.Member;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.v1.ResponseHeader;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** All services of one consensus group. */
 final class GroupServices implements GroupCalls {
 
-    private final GrpcPeers peers;
+    private final ServiceContext node;
+    private final GroupContext context;
     private final Pipelines pipelines;
     private final MaintenanceService maintenance;
     private final KeyspacePlacement placement;
     private final LeasesService leases;
     private final LeaderForwarder leaderForwarder;
-    private final Optional<AccountServices> accounts;
-    private final ViewReads reads;
-    private final LocalGroups localGroups;
     private final StatusBuilder description;
     private final List<BindableService> services = new ArrayList<>();
+    private Optional<RootAccount> root = Optional.empty();
 
     GroupServices(
             ServiceContext node,
             ForwardingChannels channels,
             WireEventCache events,
             ServedGroup group) {
+        this.node = node;
+        this.context = contextOf(node, group);
         EventLoop loop = node.loop();
-        GrpcPeers links = node.links();
-        this.peers = links;
-        ReplicaMailbox mailbox = group.mailbox();
+        LocalGroups local = node.localGroups();
+        GrpcErrors failures = context.failures();
+        long clusterId = context.headers().clusterId();
+        Supplier<Optional<Member>> otherLeader = () -> node.links().otherLeader(group.engineView());
 
-        var failures = new GrpcErrors(links.directory(), group.id());
+        description = new StatusBuilder(node.links(), context.headers(), group, local);
+        pipelines = new Pipelines(context, loop, node.memory());
+        maintenance = node.maintenance(this::withHeader, failures, group.snapshots(), () -> {});
+        placement = new KeyspacePlacement(node, group, failures);
+        leaderForwarder = new LeaderForwarder(loop, channels, otherLeader, failures, clusterId);
+        leases = new LeasesService(context, group.state());
+        var multiTxns =
+                new MultiTxns(
+                        context,
+                        local.firstState(),
+                        local::directory,
+                        node.access().sync(),
+                        local.txns());
+        var locks = new LockContext(context, group.watches(), System::nanoTime);
+        var groups = new GroupsService(node.links(), local);
+        var surveyor = new ClusterSurveyor(node, channels, groups, failures);
+        var checks = new MembershipSafetyChecks(context, group, local, surveyor);
+        var recovery = new RingRecovery(context, group, surveyor);
+        Collections.addAll(
+                services,
+                new KvService(context, pipelines, multiTxns),
+                new TransactionsService(context, group, local.txns()),
+                new KeyspacesService(context, placement, recovery),
+                new ClientsService(context),
+                new WatchService(context, group.watches(), node.memory().responses(), events),
+                leases,
+                new HistoryService(context, () -> local.firstState().clusterVersion()),
+                new LocksService(locks),
+                new ElectionsService(locks),
+                new ClusterService(context, description, checks),
+                groups,
+                maintenance,
+                new DigestsService(context));
+        if (!group.id().isFirst()) return;
+
+        // Only group 1 has the services for users, roles and standby sites.
+        Function<Member, Optional<Channel>> dial =
+                leader -> channels.channelTo(leader.id(), leader.address(), clusterId);
+        var changes =
+                new AccountChanges(
+                        loop, context, node.access(), () -> otherLeader.get().flatMap(dial));
+        root = Optional.of(new RootAccount(changes));
+        var peerPorts = new PeerPortCheck(group, failures, surveyor);
+        services.add(new AuthService(changes, peerPorts, () -> group.header(context.headers())));
+        services.add(new UsersService(changes));
+        services.add(new RolesService(changes));
+        services.add(new StandbyService(context, description));
+    }
+
+    private static GroupContext contextOf(ServiceContext node, ServedGroup group) {
+        Supplier<Directory> directory = node.localGroups()::directory;
+        var failures = new GrpcErrors(node.links().directory(), group.id());
         var headers =
                 new ResponseHeaders(
-                        links.self(),
-                        group.id(),
-                        node.localGroups()::directory,
-                        group.state()::epoch);
-        Supplier<Directory> routes =
-                group.id().isFirst() ? node.localGroups()::directory : () -> Directory.EMPTY;
+                        node.links().self(), group.id(), directory, group.state()::epoch);
+        Supplier<Directory> routes = group.id().isFirst() ? directory : () -> Directory.EMPTY;
+        ReplicaMailbox mailbox = group.mailbox();
         var names =
                 new KeyspaceResolver(
                         mailbox::post,
                         failures,
                         name -> group.keyspace(name, routes.get()),
                         routes);
-        var context =
-                GroupContext.of(
-                        mailbox,
-                        names,
-                        headers,
-                        failures,
-                        node.calls(),
-                        node.pool(),
-                        node.memory());
-        reads = context.reads();
-        localGroups = node.localGroups();
-
-        var lockContext = new LockContext(context, group.watches(), System::nanoTime);
-        description = new StatusBuilder(links, headers, group, node.localGroups());
-        pipelines = new Pipelines(context, loop, node.memory());
-        maintenance =
-                new MaintenanceService(
-                        loop,
-                        HeaderSource.of(mailbox, headers, failures),
-                        failures,
-                        group.snapshots(),
-                        node.backups().another(),
-                        System::nanoTime);
-        placement =
-                new KeyspacePlacement(loop, group, node.localGroups(), failures, links.directory());
-        leaderForwarder =
-                new LeaderForwarder(
-                        loop,
-                        channels,
-                        () -> links.otherLeader(group.engineView()),
-                        failures,
-                        headers.clusterId());
-        var groups = new GroupsService(links, node.localGroups());
-        var surveyor = new ClusterSurveyor(node, channels, groups, failures);
-        var checks = new MembershipSafetyChecks(context, group, node.localGroups(), surveyor);
-        leases = new LeasesService(context, group.state());
-        services.addAll(
-                List.of(
-                        new KvService(context, pipelines, multiTxns(node, context)),
-                        new TransactionsService(context, group, node.localGroups().txns()),
-                        new KeyspacesService(
-                                context, placement, new RingRecovery(context, group, surveyor)),
-                        new ClientsService(context),
-                        new WatchService(
-                                context, group.watches(), node.memory().responses(), events),
-                        leases,
-                        new HistoryService(
-                                context, () -> node.localGroups().firstState().clusterVersion()),
-                        new LocksService(lockContext),
-                        new ElectionsService(lockContext),
-                        new ClusterService(context, description, links, checks),
-                        groups,
-                        maintenance,
-                        new DigestsService(context)));
-        accounts =
-                group.id().isFirst()
-                        ? Optional.of(new AccountServices(node, channels, group, context, surveyor))
-                        : Optional.empty();
-        accounts.ifPresent(its -> services.addAll(its.all()));
-        if (group.id().isFirst())
-            services.add(new StandbyService(context, group, node.localGroups(), description));
-        maintenance.start();
+        return GroupContext.of(
+                mailbox, names, headers, failures, node.calls(), node.pool(), node.memory());
     }
 
-    private static MultiTxns multiTxns(ServiceContext node, GroupContext context) {
-        LocalGroups groups = node.localGroups();
-        return new MultiTxns(
-                context,
-                groups.firstState(),
-                groups::directory,
-                node.access().sync(),
-                groups.txns());
+    private void withHeader(StreamObserver<?> call, Consumer<ResponseHeader> then) {
+        var level = ReplicaInput.ReadLevel.EVENTUAL;
+        context.read(level, call, (_, at) -> then.accept(context.headers().ofRead(at, level)));
     }
 
     EtcdApi.FirstGroup forEtcd(ServedGroup first) {
@@ -149,15 +144,15 @@ final class GroupServices implements GroupCalls {
                 first.state(),
                 first.engineView(),
                 first.mailbox(),
-                reads,
+                context.reads(),
                 description::clientAddresses,
-                () -> localGroups.standby().fence().isPresent(),
-                peers::isRemoved);
+                () -> node.localGroups().standby().fence().isPresent(),
+                node.links()::isRemoved);
     }
 
     /** The root user's account. Empty unless this is group 1. */
     Optional<RootAccount> root() {
-        return accounts.map(AccountServices::root);
+        return root;
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.GrpcPeers;
-import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.Responses;
 import io.quorate.v1.Group;
 import io.quorate.v1.GroupsGrpc;
@@ -47,10 +46,7 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
     ListGroupsResponse list(Permit permit) {
         List<ServedGroup> groups = localGroups.groups();
         ServedGroup first = groups.getFirst();
-        var response =
-                ListGroupsResponse.newBuilder()
-                        .setHeader(
-                                headers.ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL));
+        var response = ListGroupsResponse.newBuilder().setHeader(first.header(headers));
         for (ServedGroup group : groups) {
             if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
                 response.addGroups(describe(group, first.engineView().members()));

@@ -3,7 +3,6 @@ package io.quorate.api.grpc;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.WriteSubmitter;
-import io.quorate.auth.Permit;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.InvariantViolation;
@@ -11,7 +10,6 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.replica.api.ReplicaPosition;
-import io.quorate.transport.Responses;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.CompactResponse;
 import io.quorate.v1.HistoryGrpc;
@@ -41,23 +39,14 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
     @Override
     public void skipRevisions(
             SkipRevisionsRequest request, StreamObserver<SkipRevisionsResponse> responses) {
-        var command = new Command.SkipRevisions(request.getRevision());
-        Responses.checked(
-                responses,
-                () -> {
-                    if (clusterVersion.getAsInt() < ClusterVersion.WITH_REVISION_SKIPS)
-                        throw GrpcErrors.invalid(
-                                ClusterVersion.neededFor(
-                                        "a skip of revisions", ClusterVersion.WITH_REVISION_SKIPS));
-                    writes.command(
-                            Permit.ofCall(),
-                            command,
-                            responses,
-                            (_, position) ->
-                                    SkipRevisionsResponse.newBuilder()
-                                            .setHeader(headers.ofChange(position))
-                                            .build());
-                });
+        int needed = ClusterVersion.WITH_REVISION_SKIPS;
+        if (clusterVersion.getAsInt() < needed)
+            throw GrpcErrors.invalid(ClusterVersion.neededFor("a skip of revisions", needed));
+        writes.serve(new Command.SkipRevisions(request.getRevision()), responses, this::skipped);
+    }
+
+    private SkipRevisionsResponse skipped(Outcome outcome, ReplicaPosition position) {
+        return SkipRevisionsResponse.newBuilder().setHeader(headers.ofChange(position)).build();
     }
 
     private CompactResponse compacted(Outcome outcome, ReplicaPosition position) {

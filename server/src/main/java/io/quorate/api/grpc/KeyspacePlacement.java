@@ -23,6 +23,7 @@ import io.quorate.peer.StoreCapacity;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,16 +51,11 @@ final class KeyspacePlacement {
     /** The number of keyspace creations that are proposed but not yet answered. */
     private int pendingCreations;
 
-    KeyspacePlacement(
-            EventLoop loop,
-            ServedGroup group,
-            LocalGroups localGroups,
-            GrpcErrors failures,
-            PeerDirectory peers) {
-        this.peers = peers;
-        this.loop = loop;
+    KeyspacePlacement(ServiceContext node, ServedGroup group, GrpcErrors failures) {
+        this.peers = node.links().directory();
+        this.loop = node.loop();
         this.group = group;
-        this.localGroups = localGroups;
+        this.localGroups = node.localGroups();
         this.failures = failures;
     }
 
@@ -132,11 +128,8 @@ final class KeyspacePlacement {
     EngineKind engine(String word) {
         if (word.isEmpty()) return group.engine();
         List<String> all = Stream.of(EngineKind.values()).map(EngineKind::word).toList();
-        return EngineKind.named(word)
-                .orElseThrow(
-                        () ->
-                                GrpcErrors.invalid(
-                                        "the engine is none of " + String.join(", ", all)));
+        String unknown = "the engine is none of " + String.join(", ", all);
+        return EngineKind.named(word).orElseThrow(() -> GrpcErrors.invalid(unknown));
     }
 
     /**
@@ -177,21 +170,17 @@ final class KeyspacePlacement {
         Map<GroupId, ServedGroup> held =
                 localGroups.groups().stream()
                         .collect(Collectors.toMap(ServedGroup::id, each -> each));
-        return group.state().keyspaces().all().stream()
-                .flatMap(
-                        listed ->
-                                held
-                                        .getOrDefault(groupOf(listed), group)
-                                        .state()
-                                        .keyspaces()
-                                        .named(listed.name())
-                                        .stream())
-                .toList();
+        List<Keyspace> all = new ArrayList<>();
+        for (Keyspace listed : group.state().keyspaces().all()) {
+            ServedGroup home = held.getOrDefault(groupOf(listed), group);
+            home.state().keyspaces().named(listed.name()).ifPresent(all::add);
+        }
+        return all;
     }
 
     /**
-     * Delays the response to a deletion until the name is free, so that the caller can use it
-     * again.
+     * Delays the response to the deletion of a keyspace until its name is free, so that the client
+     * can use the name again.
      */
     <T> StreamObserver<T> afterNameIsFree(StreamObserver<T> call) {
         if (group.id().isFirst()) return call;

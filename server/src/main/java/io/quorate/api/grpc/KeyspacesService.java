@@ -5,14 +5,12 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
-import io.quorate.api.group.WriteSubmitter;
 import io.quorate.api.ring.RingRequests;
 import io.quorate.auth.Permit;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.causal.Ring;
@@ -45,54 +43,38 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /** Creates, describes, alters and deletes keyspaces. */
 final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
-    private final WriteSubmitter writes;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-    private final KeyspaceResolver names;
+    private final GroupContext group;
     private final KeyspacePlacement placement;
     private final RingRecovery recovery;
 
-    KeyspacesService(GroupContext context, KeyspacePlacement placement, RingRecovery recovery) {
-        this.recovery = recovery;
-        this.writes = context.writes();
-        this.headers = context.headers();
-        this.failures = context.failures();
-        this.names = context.names();
+    KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRecovery recovery) {
+        this.group = group;
         this.placement = placement;
+        this.recovery = recovery;
     }
 
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
-        Permit permit = Permit.ofCall();
-        if (request.getReplication() == Replication.QUORUM) {
-            createOutsideFirstGroup(
-                    request,
-                    members ->
-                            RingRequests.newRoute(
-                                    request,
-                                    members,
-                                    placement.zones(),
-                                    placement::requireRingTypes),
-                    responses);
-            return;
-        }
-        Responses.checked(
-                responses,
-                () -> change(permit, creation(request), request.getContext(), responses));
+        if (request.getReplication() == Replication.QUORUM)
+            createOutsideFirstGroup(request, members -> newRing(request, members), responses);
+        else change(Permit.ofCall(), creation(request), request.getContext(), responses);
+    }
+
+    private Route newRing(CreateKeyspaceRequest request, Members members) {
+        return RingRequests.newRoute(
+                request, members, placement.zones(), placement::requireRingTypes);
     }
 
     @Override
     public void createInNewGroup(
             CreateKeyspaceInNewGroupRequest request, StreamObserver<KeyspaceResponse> responses) {
-        if (request.getKeyspace().getReplication() == Replication.QUORUM) {
-            Responses.fail(
-                    responses, GrpcErrors.invalid("a quorum keyspace has no consensus group"));
-            return;
-        }
+        if (request.getKeyspace().getReplication() == Replication.QUORUM)
+            throw GrpcErrors.invalid("a quorum keyspace has no consensus group");
         createOutsideFirstGroup(
                 request.getKeyspace(),
                 members -> new Route.InGroup(placement.engine(request.getEngine()), members),
@@ -117,19 +99,12 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                     Responses.checked(
                             counted, () -> change(permit, command, request.getContext(), counted));
                 };
-        Responses.checked(
-                responses,
-                () -> {
-                    failures.requireFirstGroup();
-                    names.confirm(
-                            Keyspaces.DEFAULT_NAME,
-                            FailureCallback.of(responses, failures),
-                            _ -> Responses.checked(responses, create));
-                });
+        group.failures().requireFirstGroup();
+        group.names().catchUp(responses, create);
     }
 
     private Command.CreateKeyspace creation(CreateKeyspaceRequest request) {
-        failures.requireFirstGroup();
+        group.failures().requireFirstGroup();
         var limits = request.getLimits();
         return new Command.CreateKeyspace(
                 request.getName(),
@@ -155,28 +130,25 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void alter(AlterKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         Permit permit = Permit.ofCall();
-        var limits =
-                new KeyspaceLimits.Alteration(
-                        request.hasKeysMax()
-                                ? OptionalLong.of(request.getKeysMax())
-                                : OptionalLong.empty(),
-                        request.hasBytesMax()
-                                ? OptionalLong.of(request.getBytesMax())
-                                : OptionalLong.empty(),
-                        request.hasValueBytesMax()
-                                ? OptionalLong.of(request.getValueBytesMax())
-                                : OptionalLong.empty());
-        resolveName(
-                names.with(placement::quorumKeyspace),
-                request.getName(),
-                responses,
+        IntConsumer alter =
                 id -> {
-                    var alter = new Command.AlterKeyspace(id, limits);
+                    var limits = new Command.AlterKeyspace(id, limitsOf(request));
                     if (placement.ringOf(id).isPresent())
-                        alterRing(permit, alter, request, responses);
+                        alterRing(permit, limits, request, responses);
                     else if (RingRequests.altersRing(request)) throw onlyForRings();
-                    else change(permit, alter, request.getContext(), responses);
-                });
+                    else change(permit, limits, request.getContext(), responses);
+                };
+        resolveName(request.getName(), responses, alter);
+    }
+
+    private static KeyspaceLimits.Alteration limitsOf(AlterKeyspaceRequest request) {
+        OptionalLong unchanged = OptionalLong.empty();
+        return new KeyspaceLimits.Alteration(
+                request.hasKeysMax() ? OptionalLong.of(request.getKeysMax()) : unchanged,
+                request.hasBytesMax() ? OptionalLong.of(request.getBytesMax()) : unchanged,
+                request.hasValueBytesMax()
+                        ? OptionalLong.of(request.getValueBytesMax())
+                        : unchanged);
     }
 
     private static StatusRuntimeException onlyForRings() {
@@ -195,77 +167,54 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         Runnable alter =
                 () -> {
                     placement.requireRingTypes("altering a quorum keyspace");
-                    Ring ring =
-                            placement
-                                    .ringOf(limits.keyspace())
-                                    .orElseThrow(KeyspaceErrors::deleted);
-                    Optional<Ring.Target> target =
-                            RingRequests.altersRing(request)
-                                    ? Optional.of(
-                                            RingRequests.target(
-                                                    request,
-                                                    ring,
-                                                    placement::placementMembers,
-                                                    placement.zones(),
-                                                    placement::isUp))
-                                    : Optional.empty();
-                    change(
-                            permit,
-                            new Command.AlterRing(limits, target),
-                            request.getContext(),
-                            responses);
+                    var command =
+                            new Command.AlterRing(limits, targetOf(request, limits.keyspace()));
+                    change(permit, command, request.getContext(), responses);
                 };
-        names.confirm(
-                Keyspaces.DEFAULT_NAME,
-                FailureCallback.of(responses, failures),
-                _ -> Responses.checked(responses, alter));
+        group.names().catchUp(responses, alter);
+    }
+
+    private Optional<Ring.Target> targetOf(AlterKeyspaceRequest request, int keyspace) {
+        Ring ring = placement.ringOf(keyspace).orElseThrow(KeyspaceErrors::deleted);
+        if (!RingRequests.altersRing(request)) return Optional.empty();
+        Supplier<Members> members = placement::placementMembers;
+        return Optional.of(
+                RingRequests.target(request, ring, members, placement.zones(), placement::isUp));
     }
 
     @Override
     public void repair(
             RepairKeyspaceRequest request, StreamObserver<RepairKeyspaceResponse> responses) {
-        resolveName(
-                names,
-                request.getName(),
-                responses,
+        String name = request.getName();
+        Requests.check(Keyspaces.whyInvalidName(name));
+        IntConsumer refuse =
                 _ -> {
                     throw GrpcErrors.invalid(
-                            "'"
-                                    + request.getName()
-                                    + "' is no quorum keyspace:"
-                                    + " 'kvctl digest' compares its replicas");
-                });
+                            "'%s' is no quorum keyspace: 'kvctl digest' compares its replicas"
+                                    .formatted(name));
+                };
+        group.names().resolve(name, responses, refuse);
     }
 
     @Override
     public void delete(DeleteKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         Permit permit = Permit.ofCall();
-        resolveName(
-                names.with(placement::quorumKeyspace),
-                request.getName(),
-                responses,
-                id ->
-                        change(
-                                permit,
-                                new Command.DeleteKeyspace(id),
-                                request.getContext(),
-                                placement.afterNameIsFree(responses)));
+        var delayed = placement.afterNameIsFree(responses);
+        IntConsumer delete =
+                id -> change(permit, new Command.DeleteKeyspace(id), request.getContext(), delayed);
+        resolveName(request.getName(), responses, delete);
     }
 
     @Override
     public void recover(
             RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> responses) {
-        Responses.checked(responses, () -> recovery.recover(request, responses));
+        recovery.recover(request, responses);
     }
 
-    private static void resolveName(
-            KeyspaceResolver names, String name, StreamObserver<?> responses, IntConsumer then) {
-        Responses.checked(
-                responses,
-                () -> {
-                    Requests.check(Keyspaces.whyInvalidName(name));
-                    names.resolve(name, responses, then);
-                });
+    /** Resolves the name of a keyspace of this group or, in group 1, of a quorum keyspace. */
+    private void resolveName(String name, StreamObserver<?> responses, IntConsumer then) {
+        Requests.check(Keyspaces.whyInvalidName(name));
+        group.names().with(placement::quorumKeyspace).resolve(name, responses, then);
     }
 
     private void change(
@@ -273,12 +222,9 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
             Command command,
             RequestContext context,
             StreamObserver<KeyspaceResponse> responses) {
-        Optional<SessionTokenState> session = headers.session(context);
-        writes.command(
-                permit,
-                command,
-                responses,
-                (outcome, position) -> changed(outcome, position, session));
+        Optional<SessionTokenState> session = group.headers().session(context);
+        group.writes()
+                .command(permit, command, responses, (done, at) -> changed(done, at, session));
     }
 
     private KeyspaceResponse changed(
@@ -287,7 +233,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
             throw new InvariantViolation("a keyspace's command came out as " + outcome);
         }
         return KeyspaceResponse.newBuilder()
-                .setHeader(headers.ofWrite(position, revision, session))
+                .setHeader(group.headers().ofWrite(position, revision, session))
                 .setKeyspace(placement.toWire(keyspace))
                 .build();
     }
@@ -295,58 +241,44 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void describe(
             DescribeKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
-        Responses.checked(
-                responses,
-                () -> {
-                    ReadLevel level = currentLevel(request.getContext());
-                    Requests.check(Keyspaces.whyInvalidName(request.getName()));
-                    names.read(
-                            level::read,
-                            request.getName(),
-                            FailureCallback.of(responses, failures),
-                            (state, position, _) -> {
-                                var response =
-                                        KeyspaceResponse.newBuilder()
-                                                .setHeader(level.header(headers, position));
-                                state.keyspaces()
-                                        .named(request.getName())
-                                        .ifPresent(
-                                                found ->
-                                                        response.setKeyspace(
-                                                                placement.toWire(found)));
-                                Responses.send(responses, response.build());
-                            });
-                });
+        ReadLevel level = currentLevel(request.getContext());
+        String name = request.getName();
+        Requests.check(Keyspaces.whyInvalidName(name));
+        KeyspaceResolver.KeyspaceReader respond =
+                (state, position, _) -> {
+                    var response = KeyspaceResponse.newBuilder();
+                    response.setHeader(level.header(group.headers(), position));
+                    state.keyspaces()
+                            .named(name)
+                            .map(placement::toWire)
+                            .ifPresent(response::setKeyspace);
+                    Responses.send(responses, response.build());
+                };
+        group.names().read(level::read, name, group.names().failureCallback(responses), respond);
     }
 
     @Override
     public void list(
             ListKeyspacesRequest request, StreamObserver<ListKeyspacesResponse> responses) {
         Permit permit = Permit.ofCall();
-        Responses.checked(
-                responses,
-                () -> {
-                    failures.requireFirstGroup();
-                    ReadLevel level = currentLevel(request.getContext());
-                    names.read(
-                            level::read,
-                            Keyspaces.DEFAULT_NAME,
-                            FailureCallback.of(responses, failures),
-                            (_, position, _) -> {
-                                var response =
-                                        ListKeyspacesResponse.newBuilder()
-                                                .setHeader(level.header(headers, position));
-                                placement.keyspaces().stream()
-                                        .filter(keyspace -> permit.sees(keyspace.id()))
-                                        .map(placement::toWire)
-                                        .forEach(response::addKeyspaces);
-                                Responses.send(responses, response.build());
-                            });
-                });
+        group.failures().requireFirstGroup();
+        ReadLevel level = currentLevel(request.getContext());
+        KeyspaceResolver.KeyspaceReader respond =
+                (_, position, _) -> {
+                    var response = ListKeyspacesResponse.newBuilder();
+                    response.setHeader(level.header(group.headers(), position));
+                    for (Keyspace keyspace : placement.keyspaces()) {
+                        if (permit.sees(keyspace.id()))
+                            response.addKeyspaces(placement.toWire(keyspace));
+                    }
+                    Responses.send(responses, response.build());
+                };
+        FailureCallback caller = group.names().failureCallback(responses);
+        group.names().read(level::read, Keyspaces.DEFAULT_NAME, caller, respond);
     }
 
     private ReadLevel currentLevel(RequestContext context) {
-        ReadLevel level = ReadLevel.of(context, headers);
+        ReadLevel level = ReadLevel.of(context, group.headers());
         if (level instanceof ReadLevel.AtRevision) {
             throw GrpcErrors.invalid("keyspaces cannot be read at a past revision");
         }

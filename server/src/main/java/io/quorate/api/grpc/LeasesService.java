@@ -6,8 +6,6 @@ import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
 import io.quorate.call.AccessErrors;
-import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.InvariantViolation;
@@ -17,9 +15,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.GrantLeaseRequest;
@@ -41,19 +37,15 @@ import java.util.concurrent.TimeUnit;
 /** Grants, renews, describes, revokes and lists leases. */
 final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
+    private final GroupContext group;
     private final KeyValueMachine state;
-    private final ReplicaMailbox mailbox;
     private final WriteSubmitter writes;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
     private final Set<KeepAliveStream> streams = new LinkedHashSet<>();
 
-    LeasesService(GroupContext context, KeyValueMachine state) {
+    LeasesService(GroupContext group, KeyValueMachine state) {
+        this.group = group;
         this.state = state;
-        this.mailbox = context.mailbox();
-        this.writes = context.writes();
-        this.headers = context.headers();
-        this.failures = context.failures();
+        this.writes = group.writes();
     }
 
     @Override
@@ -75,10 +67,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     @Override
     public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> responses) {
         Access access = Permit.ofCall().revoking(state, request.getLease());
-        if (access != Access.ALLOWED) {
-            Responses.fail(responses, AccessErrors.of(access));
-            return;
-        }
+        if (access != Access.ALLOWED) throw AccessErrors.of(access);
         writes.serve(new Command.RevokeLease(request.getLease()), responses, this::revoked);
     }
 
@@ -96,7 +85,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         return new KeepAliveStream(call);
     }
 
-    /** Ends all keep-alive streams. An idle one would keep a deleted group's state in memory. */
+    /** Ends all keep-alive streams. An idle stream would keep a deleted group's state in memory. */
     void stop() {
         List.copyOf(streams).forEach(stream -> stream.refuse(new Failure.ShuttingDown()));
     }
@@ -108,8 +97,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         private Optional<Command> waiting = Optional.empty();
         private boolean isInFlight;
         private boolean isLast;
-        private boolean isRefused;
-        private Failure refusal = MemoryLimiter.TOO_MANY_REQUESTS;
+        private Optional<Failure> refusal = Optional.empty();
         private boolean isEnded;
 
         KeepAliveStream(ServerCallStreamObserver<LeaseResponse> call) {
@@ -122,15 +110,14 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
         /** Fails the stream, but first waits for the response to a renewal already proposed. */
         private void refuse(Failure why) {
-            isRefused = true;
-            refusal = why;
+            refusal = Optional.of(why);
             if (waiting.isPresent() || !isInFlight) end();
             waiting = Optional.empty();
         }
 
         @Override
         public void onNext(KeepLeaseRequest request) {
-            if (isRefused) return;
+            if (refusal.isPresent()) return;
             isInFlight = true;
             waiting = Optional.of(new Command.KeepAliveLease(request.getLease()));
             serve();
@@ -163,7 +150,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
                 @Override
                 public void onCompleted() {
                     isInFlight = false;
-                    if (isLast || isRefused) end();
+                    if (isLast || refusal.isPresent()) end();
                     else if (!isEnded) call.request(1);
                 }
             };
@@ -188,7 +175,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         private void end() {
             if (isEnded) return;
             ended();
-            if (isRefused) call.onError(failures.of(refusal));
+            if (refusal.isPresent()) call.onError(group.failures().of(refusal.get()));
             else call.onCompleted();
         }
     }
@@ -196,11 +183,10 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     @Override
     public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> responses) {
         Permit permit = Permit.ofCall();
-        var callback =
-                ReadCallback.of(
-                        (current, position) -> list(permit, current, position, responses),
-                        failures.failing(responses));
-        mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+        group.read(
+                ReplicaInput.ReadLevel.LINEARIZABLE,
+                responses,
+                (current, position) -> list(permit, current, position, responses));
     }
 
     private void list(
@@ -213,18 +199,16 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             Responses.fail(responses, AccessErrors.of(access));
             return;
         }
+        var response = ListLeasesResponse.newBuilder();
+        response.setHeader(group.headers().ofRead(position, ReplicaInput.ReadLevel.LINEARIZABLE));
         Responses.send(
-                responses,
-                ListLeasesResponse.newBuilder()
-                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.LINEARIZABLE))
-                        .addAllLeases(current.leases(permit.owner(current)))
-                        .build());
+                responses, response.addAllLeases(current.leases(permit.owner(current))).build());
     }
 
     private LeaseResponse leased(Outcome outcome, ReplicaPosition position) {
         if (!(outcome instanceof Outcome.Leased leased)) throw unexpected(outcome);
         return LeaseResponse.newBuilder()
-                .setHeader(headers.ofChange(position))
+                .setHeader(group.headers().ofChange(position))
                 .setLease(leased.lease())
                 .setTtlMs(TimeUnit.NANOSECONDS.toMillis(leased.ttlNanos()))
                 .setLeftMs(TimeUnit.NANOSECONDS.toMillis(leased.leftNanos()))
@@ -234,7 +218,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     private RevokeLeaseResponse revoked(Outcome outcome, ReplicaPosition position) {
         if (!(outcome instanceof Outcome.Deleted deleted)) throw unexpected(outcome);
         return RevokeLeaseResponse.newBuilder()
-                .setHeader(headers.ofChange(position, deleted.revision()))
+                .setHeader(group.headers().ofChange(position, deleted.revision()))
                 .setDeleted(deleted.count())
                 .build();
     }

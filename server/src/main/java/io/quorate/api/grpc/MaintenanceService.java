@@ -18,6 +18,7 @@ import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
 import io.quorate.v1.ReleaseSnapshotRequest;
 import io.quorate.v1.ReleaseSnapshotResponse;
+import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TakeSnapshotRequest;
 import io.quorate.v1.TakeSnapshotResponse;
 
@@ -28,9 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,8 +42,8 @@ import java.util.function.LongSupplier;
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     /**
-     * How many snapshots clients may hold here at once. Each keeps files that the store does not
-     * need any more.
+     * How many snapshots clients may hold at once. A snapshot keeps files on disk that the store no
+     * longer needs.
      */
     private static final int HELD_MAX = 2;
 
@@ -74,6 +76,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         }
     }
 
+    /** Supplies the header for a response, or fails the call. */
+    interface HeaderSource {
+        void then(StreamObserver<?> call, Consumer<ResponseHeader> callback);
+    }
+
     private record PendingRead(
             ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {}
 
@@ -81,20 +88,25 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final HeaderSource headerSource;
     private final GrpcErrors failures;
     private final SnapshotSource source;
+    private final Runnable requireServing;
     private final LongSupplier clock;
     private final ByteRateLimiter rate;
     private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
     private final Map<Bytes, HeldSnapshot> held = new LinkedHashMap<>();
 
-    /** Calls that wait for the disk thread, which starts no more work once the group stops. */
+    /**
+     * The calls that wait for the disk thread. That thread drops its work when the group stops, so
+     * {@link #stop} must fail these calls.
+     */
     private final Set<StreamObserver<?>> awaitingDisk = new LinkedHashSet<>();
 
-    private Optional<Future<?>> expiryTimer = Optional.empty();
+    private final Future<?> expiryTimer;
     private int pendingTakes;
     private boolean isServeScheduled;
     private boolean isStopped;
 
     /**
+     * @param requireServing throws a gRPC error if this member may not take a snapshot now
      * @param rate the rate limit, shared by all clients
      * @param clock monotonic, in nanoseconds
      */
@@ -103,30 +115,27 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             HeaderSource headerSource,
             GrpcErrors failures,
             SnapshotSource source,
+            Runnable requireServing,
             ByteRateLimiter rate,
             LongSupplier clock) {
         this.loop = loop;
         this.headerSource = headerSource;
         this.failures = failures;
         this.source = source;
+        this.requireServing = requireServing;
         this.clock = clock;
         this.rate = rate;
         rate.begin(clock.getAsLong());
-    }
-
-    /** Starts the timer that releases idle snapshots. */
-    void start() {
         long period = IDLE_NANOS_MAX / 4;
         expiryTimer =
-                Optional.of(
-                        loop.scheduleAtFixedRate(
-                                this::releaseExpired, period, period, TimeUnit.NANOSECONDS));
+                loop.scheduleAtFixedRate(
+                        this::releaseExpired, period, period, TimeUnit.NANOSECONDS);
     }
 
-    /** Refuses the calls that wait, and all further ones that need the disk. */
+    /** Refuses the waiting calls, and all later calls that need the disk. */
     void stop() {
         isStopped = true;
-        expiryTimer.ifPresent(timer -> timer.cancel(false));
+        expiryTimer.cancel(false);
         waiting.forEach(read -> refuse(read.responses()));
         waiting.clear();
         awaitingDisk.forEach(this::refuse);
@@ -148,32 +157,24 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private void releaseExpired() {
         long now = clock.getAsLong();
-        held.entrySet()
-                .removeIf(
-                        one -> {
-                            HeldSnapshot it = one.getValue();
-                            if (now - it.usedNanos() <= IDLE_NANOS_MAX) return false;
-                            for (int i = 0; i < it.holders(); i++) source.release(one.getKey());
-                            return true;
-                        });
+        for (HeldSnapshot snapshot : List.copyOf(held.values())) {
+            if (now - snapshot.usedNanos() <= IDLE_NANOS_MAX) continue;
+            for (int i = 0; i < snapshot.holders(); i++) release(snapshot.manifest().id());
+        }
     }
 
     @Override
     public void takeSnapshot(
             TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> responses) {
+        requireServing.run();
         releaseExpired();
-        if (holders() + pendingTakes >= HELD_MAX) {
-            Responses.fail(responses, failures.of(new Failure.Overloaded("snapshots")));
-            return;
-        }
+        int holders = held.values().stream().mapToInt(HeldSnapshot::holders).sum();
+        if (holders + pendingTakes >= HELD_MAX)
+            throw failures.of(new Failure.Overloaded("snapshots"));
         pendingTakes++;
         submitToDisk(
                 responses,
                 () -> source.take(taken -> loop.execute(() -> taken(request, taken, responses))));
-    }
-
-    private int holders() {
-        return held.values().stream().mapToInt(HeldSnapshot::holders).sum();
     }
 
     private void taken(
@@ -214,24 +215,27 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             Responses.fail(responses, GrpcErrors.unsupported(NO_WHOLE_BACKUP));
             return;
         }
-        Map<Integer, Long> checksums = new TreeMap<>();
-        taken.contents().txnChecksums().forEach((group, sum) -> checksums.put(group.value(), sum));
+
         HeldSnapshot same = held.get(manifest.id());
         int holders = same == null ? 1 : same.holders() + 1;
         held.put(manifest.id(), new HeldSnapshot(manifest, holders, clock.getAsLong()));
-        headerSource.then(
+        var response =
+                TakeSnapshotResponse.newBuilder()
+                        .addAllOtherGroups(others)
+                        .setLastGroup(taken.contents().directory().last().value())
+                        .setManifest(Payloads.toWire(manifest.encode()));
+        taken.contents()
+                .txnChecksums()
+                .forEach((id, sum) -> response.putTxnChecksums(id.value(), sum));
+        respond(
                 responses,
                 header ->
-                        Responses.send(
-                                responses,
-                                TakeSnapshotResponse.newBuilder()
-                                        .setHeader(
-                                                header.toBuilder().setRevision(manifest.revision()))
-                                        .addAllOtherGroups(others)
-                                        .putAllTxnChecksums(checksums)
-                                        .setLastGroup(taken.contents().directory().last().value())
-                                        .setManifest(Payloads.toWire(manifest.encode()))
-                                        .build()));
+                        response.setHeader(header.toBuilder().setRevision(manifest.revision()))
+                                .build());
+    }
+
+    private <T> void respond(StreamObserver<T> call, Function<ResponseHeader, T> response) {
+        headerSource.then(call, header -> Responses.send(call, response.apply(header)));
     }
 
     private static KeyspaceRoute route(KeyspaceLocation home) {
@@ -247,16 +251,12 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {
         Bytes snapshot = Payloads.fromWire(request.getSnapshot());
         HeldSnapshot of = held.get(snapshot);
-        Optional<String> problem = whyNotRead(request, Optional.ofNullable(of));
-        if (problem.isPresent()) {
-            Responses.fail(responses, GrpcErrors.invalid(problem.get()));
-            return;
-        }
+        if (of == null)
+            throw GrpcErrors.invalid("this member does not have that snapshot, or has released it");
+        check(request, of.manifest());
         held.put(snapshot, of.usedAt(clock.getAsLong()));
-        if (waiting.size() >= WAITING_MAX) {
-            Responses.fail(responses, failures.of(new Failure.Overloaded("snapshot reads")));
-            return;
-        }
+        if (waiting.size() >= WAITING_MAX)
+            throw failures.of(new Failure.Overloaded("snapshot reads"));
         waiting.add(new PendingRead(request, responses));
         serve();
     }
@@ -289,56 +289,35 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 content -> loop.execute(() -> read(content, responses)));
     }
 
-    private static Optional<String> whyNotRead(
-            ReadSnapshotRequest request, Optional<HeldSnapshot> held) {
-        if (held.isEmpty()) {
-            return Optional.of("this member does not have that snapshot, or has released it");
-        }
+    private static void check(ReadSnapshotRequest request, Manifest manifest) {
         int file = request.getFile();
-        if (file < 0 || file >= held.get().manifest().files().size()) {
-            return Optional.of("the snapshot has no file " + Integer.toUnsignedString(file));
-        }
-        if (request.getLength() <= 0 || request.getLength() > READ_BYTES_MAX) {
-            return Optional.of("the length of a read is 1 to " + READ_BYTES_MAX + " bytes");
-        }
-        long left = held.get().manifest().files().get(file).bytes() - request.getLength();
-        boolean isWithin = request.getOffset() >= 0 && request.getOffset() <= left;
-        return isWithin
-                ? Optional.empty()
-                : Optional.of("the read goes beyond the end of the file");
+        if (file < 0 || file >= manifest.files().size())
+            throw GrpcErrors.invalid("the snapshot has no file " + Integer.toUnsignedString(file));
+        if (request.getLength() <= 0 || request.getLength() > READ_BYTES_MAX)
+            throw GrpcErrors.invalid("the length of a read is 1 to " + READ_BYTES_MAX + " bytes");
+        long offsetMax = manifest.files().get(file).bytes() - request.getLength();
+        if (request.getOffset() < 0 || request.getOffset() > offsetMax)
+            throw GrpcErrors.invalid("the read goes beyond the end of the file");
     }
 
     private void read(Optional<Bytes> content, StreamObserver<ReadSnapshotResponse> responses) {
         if (!awaitingDisk.remove(responses)) return;
         if (content.isEmpty()) {
-            Responses.fail(
-                    responses,
-                    GrpcErrors.invalid(
-                            "this member can no longer read the snapshot: take another one"));
+            String why = "this member can no longer read the snapshot: take another one";
+            Responses.fail(responses, GrpcErrors.invalid(why));
             return;
         }
-        headerSource.then(
-                responses,
-                header ->
-                        Responses.send(
-                                responses,
-                                ReadSnapshotResponse.newBuilder()
-                                        .setHeader(header)
-                                        .setContent(Payloads.toWire(content.get()))
-                                        .build()));
+        var response = ReadSnapshotResponse.newBuilder().setContent(Payloads.toWire(content.get()));
+        respond(responses, header -> response.setHeader(header).build());
     }
 
     @Override
     public void releaseSnapshot(
             ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> responses) {
-        Bytes snapshot = Payloads.fromWire(request.getSnapshot());
-        release(snapshot);
-        headerSource.then(
+        release(Payloads.fromWire(request.getSnapshot()));
+        respond(
                 responses,
-                header ->
-                        Responses.send(
-                                responses,
-                                ReleaseSnapshotResponse.newBuilder().setHeader(header).build()));
+                header -> ReleaseSnapshotResponse.newBuilder().setHeader(header).build());
     }
 
     private void release(Bytes snapshot) {

@@ -1,11 +1,8 @@
 package io.quorate.api.grpc;
 
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.call.ApiError;
-import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.AvailabilityImpact;
 import io.quorate.core.directory.GroupAvailability;
@@ -18,7 +15,6 @@ import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.Responses;
 import io.quorate.v1.CheckResponse;
 import io.quorate.v1.KeyspaceImpact;
@@ -34,28 +30,14 @@ import java.util.function.Function;
  * Checks that every group and ring keeps its quorum after a membership change, or after some
  * members stop. Methods throw a gRPC error for an invalid request. Runs on the event loop.
  */
-final class MembershipSafetyChecks {
+record MembershipSafetyChecks(
+        GroupContext context,
+        ServedGroup first,
+        LocalGroups localGroups,
+        ClusterSurveyor surveyor) {
 
     private static final AvailabilityImpact UNKNOWN =
             new AvailabilityImpact(false, "is not open on any member yet");
-
-    private final ServedGroup first;
-    private final LocalGroups localGroups;
-    private final ClusterSurveyor surveyor;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-
-    MembershipSafetyChecks(
-            GroupContext context,
-            ServedGroup first,
-            LocalGroups localGroups,
-            ClusterSurveyor surveyor) {
-        this.first = first;
-        this.localGroups = localGroups;
-        this.surveyor = surveyor;
-        this.headers = context.headers();
-        this.failures = context.failures();
-    }
 
     /**
      * Proposes a change unless it would make a keyspace outside group 1 unavailable. Group 1's
@@ -81,23 +63,21 @@ final class MembershipSafetyChecks {
     private static void refuseUnsafe(List<KeyspaceImpact> impacts) {
         List<KeyspaceImpact> unsafe = impacts.stream().filter(one -> !one.getSafe()).toList();
         if (unsafe.isEmpty()) return;
-        throw ApiError.WOULD_LOSE_QUORUM.exception(
-                "the keyspace %s %s%s; not done"
-                        .formatted(
-                                unsafe.getFirst().getKeyspace(),
-                                unsafe.getFirst().getReason(),
-                                unsafe.size() == 1
-                                        ? ""
-                                        : "; other keyspaces at risk: " + (unsafe.size() - 1)));
+        KeyspaceImpact named = unsafe.getFirst();
+        String others =
+                unsafe.size() == 1 ? "" : "; other keyspaces at risk: " + (unsafe.size() - 1);
+        throw ApiError.WOULD_LOSE_QUORUM.notDone(
+                "the keyspace " + named.getKeyspace() + " " + named.getReason() + others);
     }
 
     void checkChange(MembershipChange change, StreamObserver<CheckResponse> call) {
-        first.requireLeader(failures);
+        first.requireLeader(context.failures());
         switch (change.from(members())) {
             case MembershipChange.Result.Valid(TargetMembership target) ->
                     evaluate(target, call, impacts -> respond(call, impacts));
             case MembershipChange.Result.Invalid(Refusal why) ->
-                    throw failures.of(new Failure.InvalidChange((Refusal.InvalidChange) why));
+                    throw context.failures()
+                            .of(new Failure.InvalidChange((Refusal.InvalidChange) why));
         }
     }
 
@@ -107,10 +87,10 @@ final class MembershipSafetyChecks {
         surveyor.survey(
                 call,
                 survey -> {
-                    first.requireLeader(failures);
+                    first.requireLeader(context.failures());
                     Members cluster = members();
                     if (!cluster.target().equals(before))
-                        throw failures.of(new Failure.ChangeInProgress());
+                        throw context.failures().of(new Failure.ChangeInProgress());
                     then.accept(
                             impacts(
                                     survey,
@@ -120,40 +100,29 @@ final class MembershipSafetyChecks {
     }
 
     void checkStop(Set<NodeId> stopped, NodeId self, StreamObserver<CheckResponse> call) {
-        surveyor.survey(
-                call,
-                survey -> {
-                    // Refuse if this node lags in group 1, since it may then not know all keyspaces
-                    // and members.
-                    boolean isCurrent =
-                            survey.hasCaughtUp(self, GroupId.FIRST) && !members().isEmpty();
-                    if (!isCurrent) throw behind();
-                    stopped.forEach(this::requireKnown);
-                    Optional<AvailabilityImpact> timeout =
-                            localGroups
-                                    .standby()
-                                    .status()
-                                    .whyStopsWithout(stopped)
-                                    .map(why -> new AvailabilityImpact(false, why));
-                    respond(
-                            call,
-                            impacts(
-                                    survey,
-                                    group -> timeout.orElseGet(() -> group.ofStop(stopped)),
-                                    ring -> ring.ofStop(stopped)));
-                });
+        surveyor.survey(call, survey -> respond(call, impactsOfStop(stopped, self, survey)));
     }
 
-    private static StatusRuntimeException behind() {
-        return ApiError.NOT_CONFIRMED.notDone(
-                "this member has not caught up, and may not know all keyspaces");
+    private List<KeyspaceImpact> impactsOfStop(
+            Set<NodeId> stopped, NodeId self, ClusterSurvey survey) {
+        if (!survey.hasCaughtUp(self, GroupId.FIRST) || members().isEmpty())
+            throw ApiError.NOT_CONFIRMED.notDone(
+                    "this member has not caught up, and may not know all keyspaces");
+        stopped.forEach(this::requireKnown);
+        Optional<String> whyStops = localGroups.standby().status().whyStopsWithout(stopped);
+        Optional<AvailabilityImpact> timeout =
+                whyStops.map(why -> new AvailabilityImpact(false, why));
+        return impacts(
+                survey,
+                group -> timeout.orElseGet(() -> group.ofStop(stopped)),
+                ring -> ring.ofStop(stopped));
     }
 
     private void requireKnown(NodeId node) {
         if (members().find(node).isPresent() || members().isRemoved(node)) return;
         var problem = Refusal.InvalidChange.Problem.NOT_A_MEMBER;
-        throw failures.of(
-                new Failure.InvalidChange(new Refusal.InvalidChange(problem, Optional.of(node))));
+        var refusal = new Refusal.InvalidChange(problem, Optional.of(node));
+        throw context.failures().of(new Failure.InvalidChange(refusal));
     }
 
     private Members members() {
@@ -198,12 +167,7 @@ final class MembershipSafetyChecks {
     }
 
     private void respond(StreamObserver<CheckResponse> call, List<KeyspaceImpact> impacts) {
-        Responses.send(
-                call,
-                CheckResponse.newBuilder()
-                        .setHeader(
-                                headers.ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL))
-                        .addAllImpacts(impacts)
-                        .build());
+        var response = CheckResponse.newBuilder().setHeader(first.header(context.headers()));
+        Responses.send(call, response.addAllImpacts(impacts).build());
     }
 }

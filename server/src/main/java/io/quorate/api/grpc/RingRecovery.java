@@ -2,12 +2,9 @@ package io.quorate.api.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
-import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
@@ -32,36 +29,19 @@ import java.util.Set;
  * Recovers a ring at an operator's request, by giving up on replicas that are leaving the ring but
  * do not respond. No replica may decide that by itself. Runs on the event loop.
  */
-final class RingRecovery {
-
-    private final ServedGroup first;
-    private final KeyspaceResolver names;
-    private final ClusterSurveyor surveyor;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-
-    RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
-        this.first = first;
-        this.names = context.names();
-        this.surveyor = surveyor;
-        this.headers = context.headers();
-        this.failures = context.failures();
-    }
+record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
 
     /**
      * Recovers the named keyspace's ring, after a linearizable read that brings the directory up to
      * date. Throws a gRPC error if the request is invalid or this node does not lead.
      */
     void recover(RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> call) {
-        failures.requireFirstGroup();
+        context.failures().requireFirstGroup();
         Requests.check(Keyspaces.whyInvalidName(request.getName()));
-        first.requireLeader(failures);
+        first.requireLeader(context.failures());
         Runnable survey =
                 () -> surveyor.survey(call, it -> recover(request, it.responders(), call));
-        names.confirm(
-                Keyspaces.DEFAULT_NAME,
-                FailureCallback.of(call, failures),
-                _ -> Responses.checked(call, survey));
+        context.names().catchUp(call, survey);
     }
 
     private void recover(
@@ -71,12 +51,11 @@ final class RingRecovery {
         KeyspaceLocation home = locationOf(request.getName());
         Ring ring = home.ring().orElseThrow();
         List<NodeId> silent = absent(ring.at(Ring.Stage.LEAVING), up);
+        List<NodeId> remaining = ring.holders().stream().filter(up::contains).toList();
         var response =
                 RecoverKeyspaceResponse.newBuilder()
                         .addAllGivenUp(GroupsService.names(silent))
-                        .addAllRemaining(
-                                GroupsService.names(
-                                        ring.holders().stream().filter(up::contains).toList()))
+                        .addAllRemaining(GroupsService.names(remaining))
                         .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
         abandon(home, request.getAcceptDataLoss() ? silent : List.of(), response, call);
     }
@@ -99,7 +78,8 @@ final class RingRecovery {
             RecoverKeyspaceResponse.Builder response,
             StreamObserver<RecoverKeyspaceResponse> call) {
         if (leavers.isEmpty()) {
-            Responses.send(call, response.setHeader(headers.ofChange(first.position())).build());
+            response.setHeader(context.headers().ofChange(first.position()));
+            Responses.send(call, response.build());
             return;
         }
         int seat = home.ring().orElseThrow().seatOf(leavers.getFirst()).orElseThrow();
@@ -115,7 +95,7 @@ final class RingRecovery {
                     public void failed(Failure failure) {
                         boolean isFirst = leavers.size() == response.getGivenUpCount();
                         var partly = new Failure.OutcomeUnknown("only some replicas are given up");
-                        Responses.fail(call, failures.of(isFirst ? failure : partly));
+                        Responses.fail(call, context.failures().of(isFirst ? failure : partly));
                     }
                 };
         first.mailbox().post(new ReplicaInput.Write(CommandCodec.encode(command), next));

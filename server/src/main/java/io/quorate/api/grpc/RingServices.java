@@ -1,14 +1,12 @@
 package io.quorate.api.grpc;
 
 import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.GroupCalls;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.ring.RingKeyspaceService;
 import io.quorate.api.ring.RingKvService;
 import io.quorate.api.ring.ServedRing;
-import io.quorate.api.ring.SnapshotReplicaCheck;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 
@@ -27,24 +25,14 @@ final class RingServices implements GroupCalls {
                 new ResponseHeaders(
                         node.links().self(), ring.id(), node.localGroups()::directory, ring::epoch);
         var failures = new GrpcErrors(node.links().directory(), ring.id());
-        HeaderSource headerSource =
-                (_, callback) -> callback.accept(headers.ofEpoch(ring.epoch()).build());
-        maintenance =
-                new MaintenanceService(
-                        node.loop(),
-                        headerSource,
-                        failures,
-                        snapshots,
-                        node.backups().another(),
-                        System::nanoTime);
+        MaintenanceService.HeaderSource header =
+                (_, then) -> then.accept(headers.ofEpoch(ring.epoch()).build());
+        maintenance = node.maintenance(header, failures, snapshots, ring::checkGivesSnapshots);
         services =
                 List.of(
                         new RingKvService(ring, headers, failures, node.memory(), node.calls()),
                         new RingKeyspaceService(ring, headers, failures),
-                        () ->
-                                ServerInterceptors.intercept(
-                                        maintenance, new SnapshotReplicaCheck(ring)));
-        maintenance.start();
+                        maintenance);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.api.grpc;
 
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineKind;
@@ -8,9 +9,11 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchHub;
+import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 
@@ -35,6 +38,11 @@ public record ServedGroup(
     /** The position that this member's replica has reached. */
     ReplicaPosition position() {
         return ReplicaPosition.of(engineView.round(), state);
+    }
+
+    /** The response header of an eventual read of this member's replica. */
+    ResponseHeader header(ResponseHeaders headers) {
+        return headers.ofRead(position(), ReplicaInput.ReadLevel.EVENTUAL);
     }
 
     /** Throws a gRPC error unless this member leads the group. */

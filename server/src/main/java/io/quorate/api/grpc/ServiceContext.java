@@ -3,6 +3,7 @@ package io.quorate.api.grpc;
 import io.netty.channel.EventLoop;
 import io.quorate.auth.AccessControl;
 import io.quorate.call.CallListener;
+import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.api.Failure;
@@ -33,4 +34,21 @@ public record ServiceContext(
         CallListener calls,
         LongSupplier pausedNanos,
         Supplier<Optional<Failure>> refusal,
-        AccessControl access) {}
+        AccessControl access) {
+
+    /** Starts the service for backups of one group or ring. */
+    MaintenanceService maintenance(
+            MaintenanceService.HeaderSource headers,
+            GrpcErrors failures,
+            SnapshotSource source,
+            Runnable requireServing) {
+        return new MaintenanceService(
+                loop,
+                headers,
+                failures,
+                source,
+                requireServing,
+                backups.another(),
+                System::nanoTime);
+    }
+}

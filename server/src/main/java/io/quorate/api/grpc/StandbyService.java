@@ -5,14 +5,11 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.standby.PromotionRequest;
 import io.quorate.replica.standby.StandbyMessage;
 import io.quorate.replica.standby.StandbyStatus;
@@ -36,22 +33,14 @@ import java.util.concurrent.TimeUnit;
 /** Describes the sites, and starts a switchover or a promotion. Runs on the event loop. */
 final class StandbyService extends StandbyGrpc.StandbyImplBase {
 
-    private final ServedGroup first;
-    private final LocalGroups localGroups;
+    private final GroupContext context;
     private final StatusBuilder members;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
+    private final LocalGroups localGroups;
 
-    StandbyService(
-            GroupContext context,
-            ServedGroup first,
-            LocalGroups localGroups,
-            StatusBuilder members) {
-        this.first = first;
-        this.localGroups = localGroups;
+    StandbyService(GroupContext context, StatusBuilder members) {
+        this.context = context;
         this.members = members;
-        this.headers = context.headers();
-        this.failures = context.failures();
+        this.localGroups = members.localGroups();
     }
 
     @Override
@@ -75,13 +64,11 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
     private Site toWire(StandbyStatus.Site site) {
         var wire = Site.newBuilder().setName(site.name()).setPrimary(site.isPrimary());
         for (StandbyStatus.Node node : site.members()) {
+            Optional<SiteMemberState> state = node.mode().map(StandbyService::state);
             wire.addMembersBuilder()
                     .setId(node.id().name())
                     .setClientAddress(members.clientAddress(node.id()))
-                    .setState(
-                            node.mode()
-                                    .map(StandbyService::state)
-                                    .orElse(SiteMemberState.SITE_MEMBER_STATE_DOWN));
+                    .setState(state.orElse(SiteMemberState.SITE_MEMBER_STATE_DOWN));
         }
         site.lags().forEach(lag -> wire.addLags(lag(lag.group(), lag.millis())));
         return wire.build();
@@ -108,31 +95,14 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
     @Override
     public void switchover(
             SwitchoverRequest request, StreamObserver<SwitchoverResponse> responses) {
-        var callback =
-                new ChangeCallback() {
-                    @Override
-                    public void done(ReplicaPosition position, Optional<NodeId> leader) {
-                        Responses.send(
-                                responses,
-                                SwitchoverResponse.newBuilder()
-                                        .setHeader(headers.ofChange(position))
-                                        .build());
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        Responses.fail(responses, failures.of(failure));
-                    }
-                };
-        Responses.checked(
-                responses,
-                () ->
-                        localGroups
-                                .standby()
-                                .switchOver(
-                                        site(request.getSite()),
-                                        why -> Responses.fail(responses, refusal(why)),
-                                        callback));
+        ChangeCallback callback =
+                context.responding(
+                        responses,
+                        (header, _) -> SwitchoverResponse.newBuilder().setHeader(header).build());
+        String site = site(request.getSite());
+        localGroups
+                .standby()
+                .switchOver(site, why -> Responses.fail(responses, refusal(why)), callback);
     }
 
     @Override
@@ -146,28 +116,18 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
 
                     @Override
                     public void failed(String why, boolean hasFrozen) {
-                        Responses.fail(
-                                responses,
-                                hasFrozen
-                                        ? failures.of(
-                                                new Failure.OutcomeUnknown(
-                                                        why
-                                                                + "; members stay frozen until a"
-                                                                + " promotion is complete"))
-                                        : refusal(why));
+                        Responses.fail(responses, hasFrozen ? stillFrozen(why) : refusal(why));
                     }
                 };
-        Responses.checked(
-                responses,
-                () ->
-                        localGroups
-                                .standby()
-                                .promote(
-                                        new PromotionRequest(
-                                                site(request.getSite()),
-                                                request.getAllowTorn(),
-                                                request.getDryRun(),
-                                                callback)));
+        String site = site(request.getSite());
+        var promotion =
+                new PromotionRequest(site, request.getAllowTorn(), request.getDryRun(), callback);
+        localGroups.standby().promote(promotion);
+    }
+
+    private StatusRuntimeException stillFrozen(String why) {
+        String frozen = why + "; members stay frozen until a promotion is complete";
+        return context.failures().of(new Failure.OutcomeUnknown(frozen));
     }
 
     private PromoteSiteResponse toWire(PromotionRequest.Result result) {
@@ -179,9 +139,7 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
         voters.forEach(voter -> response.addVoters(voter.name()));
         result.lagMillis().forEach((group, millis) -> response.addLags(lag(group, millis)));
         result.lastRevisions()
-                .forEach(
-                        (group, revision) ->
-                                response.putLastRevisions(keyspaceOf(group), revision));
+                .forEach((id, last) -> response.putLastRevisions(keyspaceOf(id), last));
         result.torn().forEach(group -> response.addTornKeyspaces(keyspaceOf(group)));
         for (KeyspaceLocation location : localGroups.directory().locations()) {
             if (location.isLostWithAllBut(voters))
@@ -201,6 +159,6 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
     }
 
     private ResponseHeader header() {
-        return headers.ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL);
+        return members.group().header(context.headers());
     }
 }

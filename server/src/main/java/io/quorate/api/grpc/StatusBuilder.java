@@ -15,6 +15,7 @@ import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerClocks;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.v1.Liveness;
 import io.quorate.v1.Member;
@@ -24,36 +25,20 @@ import io.quorate.v1.Standing;
 import io.quorate.v1.StatusResponse;
 import io.quorate.wire.BuildCommit;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Builds the status response, which describes this node and its cluster. */
-final class StatusBuilder {
+record StatusBuilder(
+        GrpcPeers links, ResponseHeaders headers, ServedGroup group, LocalGroups localGroups) {
 
-    private final LocalNodeInfo self;
-    private final ResponseHeaders headers;
-    private final PeerDirectory directory;
-    private final ServedGroup group;
-    private final LocalGroups localGroups;
-
-    StatusBuilder(
-            GrpcPeers links, ResponseHeaders headers, ServedGroup group, LocalGroups localGroups) {
-        this.self = links.self();
-        this.headers = headers;
-        this.directory = links.directory();
-        this.group = group;
-        this.localGroups = localGroups;
-    }
-
-    StatusResponse of(
-            ReplicaStatus replica,
-            KeyValueMachine state,
-            io.quorate.replica.api.ReplicaPosition standing) {
+    StatusResponse of(ReplicaStatus replica, KeyValueMachine state, ReplicaPosition position) {
         EngineStatus engine = replica.engine();
         GroupStorageStats storage = group.storage();
         var response =
                 StatusResponse.newBuilder()
-                        .setHeader(headers.ofRead(standing, ReplicaInput.ReadLevel.EVENTUAL))
-                        .setVersion(self.version())
+                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
+                        .setVersion(links.self().version())
                         .setBuildCommit(BuildCommit.current().orElse(""))
                         .setEngine(group.engine().word())
                         .setRole(role(engine.role()))
@@ -84,8 +69,8 @@ final class StatusBuilder {
     }
 
     /**
-     * The status for a user without the observe right. It omits the digest, which would let one
-     * test guesses of a value, and the problems, which name keyspaces.
+     * The status for a user without the observe right. It omits the state digest, against which the
+     * user could test guesses of a value, and the problems, which name keyspaces.
      */
     static StatusResponse withoutDetails(StatusResponse status) {
         StatusResponse.Builder plain = status.toBuilder().clearDigest().clearProblems();
@@ -96,24 +81,23 @@ final class StatusBuilder {
 
     /** The members' names and client addresses, and nothing else. */
     List<Member> clientAddresses() {
-        return group.engineView().members().members().stream()
-                .map(
-                        member ->
-                                Member.newBuilder()
-                                        .setId(member.id().name())
-                                        .setClientAddress(clientAddress(member.id()))
-                                        .build())
-                .toList();
+        List<Member> members = new ArrayList<>();
+        for (var member : group.engineView().members().members()) {
+            var wire = Member.newBuilder().setId(member.id().name());
+            members.add(wire.setClientAddress(clientAddress(member.id())).build());
+        }
+        return members;
     }
 
     String clientAddress(NodeId id) {
-        return id.equals(self.node())
-                ? self.clientAddress()
-                : directory.clientAddress(id).orElse("");
+        if (id.equals(links.self().node())) return links.self().clientAddress();
+        return links.directory().clientAddress(id).orElse("");
     }
 
     private Member describe(io.quorate.core.engine.Member member, EngineStatus engine) {
         NodeId id = member.id();
+        LocalNodeInfo self = links.self();
+        PeerDirectory directory = links.directory();
         var description =
                 Member.newBuilder()
                         .setId(id.name())
@@ -139,13 +123,13 @@ final class StatusBuilder {
                     .setClusterVersionMax(directory.clusterVersion(id));
         }
         PeerClocks clocks = directory.clocks();
-        (id.equals(self.node()) ? clocks.ownOffset() : clocks.offset(id))
-                .ifPresent(
-                        offset ->
-                                description
-                                        .getClockBuilder()
-                                        .setOffsetMicros(offset.middle())
-                                        .setErrorMicros(offset.error()));
+        var offset = id.equals(self.node()) ? clocks.ownOffset() : clocks.offset(id);
+        if (offset.isPresent()) {
+            description
+                    .getClockBuilder()
+                    .setOffsetMicros(offset.get().middle())
+                    .setErrorMicros(offset.get().error());
+        }
         return description.build();
     }
 

@@ -10,7 +10,6 @@ import io.quorate.core.access.Access;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineResult;
-import io.quorate.v1.PipelineResult.Builder;
 
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -55,15 +54,18 @@ abstract sealed class PipelineStep
             return switch (operation.getOperationCase()) {
                 case PUT -> {
                     var put = requests.put(keyspace, operation.getPut());
-                    yield new PipelineWrite<>(stream, bytes, operation, put, Builder::setPut);
+                    yield new PipelineWrite<>(
+                            stream, bytes, operation, put, PipelineResult.Builder::setPut);
                 }
                 case DELETE -> {
                     var delete = requests.delete(keyspace, operation.getDelete());
-                    yield new PipelineWrite<>(stream, bytes, operation, delete, Builder::setDelete);
+                    yield new PipelineWrite<>(
+                            stream, bytes, operation, delete, PipelineResult.Builder::setDelete);
                 }
                 case TXN -> {
                     var txn = requests.txn(keyspace, operation.getTxn());
-                    yield new PipelineWrite<>(stream, bytes, operation, txn, Builder::setTxn);
+                    yield new PipelineWrite<>(
+                            stream, bytes, operation, txn, PipelineResult.Builder::setTxn);
                 }
                 case GET ->
                         new PipelineGet(

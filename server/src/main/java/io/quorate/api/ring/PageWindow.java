@@ -44,7 +44,8 @@ final class PageWindow {
     }
 
     /**
-     * Starts waiting reads while there is room. Guards against reentry by one that ends at once.
+     * Starts waiting reads while there is room. A read that ends at once calls this again, which
+     * then does nothing.
      */
     private void admit() {
         if (isAdmitting) return;

@@ -1,5 +1,7 @@
 package io.quorate.api.ring;
 
+import static io.grpc.stub.ServerCalls.asyncUnaryCall;
+
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -35,13 +37,12 @@ import java.util.stream.Stream;
 public final class RingKeyspaceService implements BindableService {
 
     private final ServedRing ring;
-    private final ResponseHeaders headers;
 
     private final RingResponses replies;
 
     public RingKeyspaceService(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
         this.ring = ring;
-        this.headers = headers;
+
         this.replies = new RingResponses(ring, headers, failures);
     }
 
@@ -51,21 +52,18 @@ public final class RingKeyspaceService implements BindableService {
     }
 
     /**
-     * The wire form of a ring's keyspace as group 1 has applied it, which the replica learns a
-     * moment later.
+     * The wire form of a ring's keyspace, with the limits and the ring that group 1 has just
+     * applied. This node's replica of the ring learns of them only a moment later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
         RingStatus status = held.status().get();
         Ring newest = decided.filter(its -> its.isNewerThan(status.ring())).orElse(status.ring());
+        List<String> awaited = RingResponses.names(awaited(status, held.up().get()));
         return WireKeys.keyspace(keyspace, held.id())
                 .setKeys(status.keys())
                 .setBytes(status.bytes())
-                .setRing(
-                        toWire(newest)
-                                .setConflicts(status.conflicts())
-                                .addAllAwaited(
-                                        RingResponses.names(awaited(status, held.up().get()))))
+                .setRing(toWire(newest).setConflicts(status.conflicts()).addAllAwaited(awaited))
                 .build();
     }
 
@@ -99,13 +97,11 @@ public final class RingKeyspaceService implements BindableService {
                         .addAllReplicas(RingResponses.names(ring.replicas()))
                         .addAllJoining(RingResponses.names(ring.joining()))
                         .addAllLeaving(RingResponses.names(ring.at(Ring.Stage.LEAVING)));
-        ring.target()
-                .ifPresent(
-                        its ->
-                                description
-                                        .setTarget(toWire(its.settings()))
-                                        .addAllTargetReplicas(RingResponses.names(its.replicas())));
-        return description;
+        if (ring.target().isEmpty()) return description;
+        Ring.Target target = ring.target().get();
+        return description
+                .setTarget(toWire(target.settings()))
+                .addAllTargetReplicas(RingResponses.names(target.replicas()));
     }
 
     private static QuorumSettings.Builder toWire(RingSettings settings) {
@@ -125,42 +121,37 @@ public final class RingKeyspaceService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(KeyspacesGrpc.SERVICE_NAME)
-                .addMethod(KeyspacesGrpc.getDescribeMethod(), RingKvService.unary(this::describe))
-                .addMethod(KeyspacesGrpc.getRepairMethod(), RingKvService.unary(this::repair))
+                .addMethod(KeyspacesGrpc.getDescribeMethod(), asyncUnaryCall(this::describe))
+                .addMethod(KeyspacesGrpc.getRepairMethod(), asyncUnaryCall(this::repair))
                 .build();
     }
 
     private void describe(DescribeKeyspaceRequest request, StreamObserver<KeyspaceResponse> call) {
         ring.checkName(request.getName());
-        Responses.send(
-                call,
-                KeyspaceResponse.newBuilder()
-                        .setHeader(headers.ofEpoch(ring.epoch()))
-                        .setKeyspace(toWire(ring))
-                        .build());
+        var response = KeyspaceResponse.newBuilder().setHeader(replies.header());
+        Responses.send(call, response.setKeyspace(toWire(ring)).build());
     }
 
     private void repair(
             RepairKeyspaceRequest request, StreamObserver<RepairKeyspaceResponse> call) {
         ring.checkServes(request.getName());
+        var options =
+                new RingRequest.Options(
+                        OptionalInt.empty(), 0, RingSession.NONE, RingRequest.SESSION_WAIT_NANOS);
         replies.submit(
-                new RingRequest.Repair(
-                        new RingRequest.Options(
-                                OptionalInt.empty(),
-                                0,
-                                RingSession.NONE,
-                                RingRequest.SESSION_WAIT_NANOS)),
+                new RingRequest.Repair(options),
                 RingReply.Compared.class,
                 call,
                 () -> {},
-                result ->
-                        Responses.send(
-                                call,
-                                RepairKeyspaceResponse.newBuilder()
-                                        .setHeader(headers.ofEpoch(ring.epoch()))
-                                        .addAllReplicas(RingResponses.names(result.replicas()))
-                                        .addAllBehind(RingResponses.names(result.behind()))
-                                        .addAllSilent(RingResponses.names(result.silent()))
-                                        .build()));
+                result -> Responses.send(call, toWire(result)));
+    }
+
+    private RepairKeyspaceResponse toWire(RingReply.Compared result) {
+        return RepairKeyspaceResponse.newBuilder()
+                .setHeader(replies.header())
+                .addAllReplicas(RingResponses.names(result.replicas()))
+                .addAllBehind(RingResponses.names(result.behind()))
+                .addAllSilent(RingResponses.names(result.silent()))
+                .build();
     }
 }

@@ -1,10 +1,12 @@
 package io.quorate.api.ring;
 
+import static io.grpc.stub.ServerCalls.asyncBidiStreamingCall;
+import static io.grpc.stub.ServerCalls.asyncServerStreamingCall;
+import static io.grpc.stub.ServerCalls.asyncUnaryCall;
+
 import io.grpc.BindableService;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
@@ -12,7 +14,6 @@ import io.quorate.call.Requests;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
-import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
@@ -34,19 +35,18 @@ import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.UpdateResponse;
 
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Serves the puts, deletes, updates, gets, ranges and batches of a ring. */
 public final class RingKvService implements BindableService {
 
     private final RingRequestValidator requests;
     private final RingResponses replies;
-    private final GrpcErrors failures;
+
     private final CallMemory memory;
     private final CallListener calls;
-    private final Supplier<Ring> ring;
+
     private final PageWindow window = new PageWindow();
 
     public RingKvService(
@@ -57,31 +57,21 @@ public final class RingKvService implements BindableService {
             CallListener calls) {
         this.requests = new RingRequestValidator(ring, headers);
         this.replies = new RingResponses(ring, headers, failures);
-        this.failures = failures;
+
         this.memory = memory;
         this.calls = calls;
-        this.ring = ring.ring();
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
-                .addMethod(KvGrpc.getPutMethod(), unary(this::put))
-                .addMethod(KvGrpc.getDeleteMethod(), unary(this::delete))
-                .addMethod(KvGrpc.getUpdateMethod(), unary(this::update))
-                .addMethod(KvGrpc.getGetMethod(), unary(this::get))
-                .addMethod(
-                        KvGrpc.getRangeMethod(), ServerCalls.asyncServerStreamingCall(this::range))
-                .addMethod(
-                        KvGrpc.getPipelineMethod(),
-                        ServerCalls.asyncBidiStreamingCall(this::pipeline))
+                .addMethod(KvGrpc.getPutMethod(), asyncUnaryCall(this::put))
+                .addMethod(KvGrpc.getDeleteMethod(), asyncUnaryCall(this::delete))
+                .addMethod(KvGrpc.getUpdateMethod(), asyncUnaryCall(this::update))
+                .addMethod(KvGrpc.getGetMethod(), asyncUnaryCall(this::get))
+                .addMethod(KvGrpc.getRangeMethod(), asyncServerStreamingCall(this::range))
+                .addMethod(KvGrpc.getPipelineMethod(), asyncBidiStreamingCall(this::pipeline))
                 .build();
-    }
-
-    /** A unary handler that turns a gRPC error thrown by the method into the call's failure. */
-    static <Q, A> ServerCallHandler<Q, A> unary(BiConsumer<Q, StreamObserver<A>> method) {
-        return ServerCalls.asyncUnaryCall(
-                (request, call) -> Responses.checked(call, () -> method.accept(request, call)));
     }
 
     void put(PutRequest request, StreamObserver<PutResponse> call) {
@@ -122,23 +112,11 @@ public final class RingKvService implements BindableService {
         RingRequestOptions asked = requests.delete(request);
         RingRequest.Write write =
                 asked.write(RingRequestValidator.key(request.getKey()), new Mutation.Delete());
-        RingSettings settings = ring.get().settings();
+        RingSettings settings = replies.ring().ring().get().settings();
         if (request.getContext().getQuorum().getContextFirst()
                 && write.context().isEmpty()
                 && settings.conflict() != RingSettings.Conflict.LAST_WRITER_WINS) {
-            submit(
-                    write.read(settings),
-                    RingReply.Found.class,
-                    call,
-                    found ->
-                            DeleteResponse.newBuilder()
-                                    .setHeader(replies.ofContext(found))
-                                    .setDeleted(
-                                            Math.min(
-                                                    1,
-                                                    RingRangeStream.values(found.items().getFirst())
-                                                            .size()))
-                                    .build());
+            submit(write.read(settings), RingReply.Found.class, call, this::toContext);
             return;
         }
         submit(
@@ -150,6 +128,15 @@ public final class RingKvService implements BindableService {
                                 .setHeader(replies.ofWrite(asked, done))
                                 .setDeleted(Math.min(1, done.receipt().superseded()))
                                 .build());
+    }
+
+    /** The response to a delete that has only read the key's causal context. */
+    private DeleteResponse toContext(RingReply.Found found) {
+        int deleted = found.items().getFirst().values().isEmpty() ? 0 : 1;
+        return DeleteResponse.newBuilder()
+                .setHeader(replies.ofContext(found))
+                .setDeleted(deleted)
+                .build();
     }
 
     void get(GetRequest request, StreamObserver<GetResponse> call) {
@@ -174,31 +161,18 @@ public final class RingKvService implements BindableService {
      */
     private <R extends RingReply, A> void submit(
             RingRequest asked, Class<R> success, StreamObserver<A> call, Function<R, A> response) {
-        replies.submit(
-                asked,
-                success,
-                call,
-                CallMeter.ofCall().retain(),
-                reply -> Responses.send(call, response.apply(reply)));
+        Consumer<R> respond = reply -> Responses.send(call, response.apply(reply));
+        replies.submit(asked, success, call, CallMeter.ofCall().retain(), respond);
     }
 
     private StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
         var call = (ServerCallStreamObserver<PipelineResponse>) responses;
-        return new RingPipeline(this, call, memory, calls, failures).open();
+        return new RingPipeline(this, call, memory, calls, replies.failures()).open();
     }
 
     private void range(RangeRequest request, StreamObserver<RangeResponse> pages) {
         var call = (ServerCallStreamObserver<RangeResponse>) pages;
-        Responses.checked(
-                call,
-                () ->
-                        new RingRangeStream(
-                                        request,
-                                        requests.range(request),
-                                        call,
-                                        replies,
-                                        memory.responses(),
-                                        window)
-                                .begin());
+        RingRequestOptions options = requests.range(request);
+        new RingRangeStream(request, options, call, replies, memory.responses(), window).begin();
     }
 }

@@ -22,16 +22,15 @@ import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PipelineResult;
-import io.quorate.v1.PipelineResult.Builder;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * A pipeline stream to a ring, which takes exactly one unordered batch. Each operation is served
- * like a call of its own. A second batch would have to wait, and the wait would not count toward
- * its writes' timeouts. Runs on the event loop.
+ * A pipeline to a ring, which takes exactly one unordered batch. Each operation is served like a
+ * call of its own. A second batch is not accepted: it would have to wait for the first, and its
+ * writes could then take effect after their timeouts. Runs on the event loop.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 
@@ -117,9 +116,14 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
             Access access = permit.authorize(operation);
             if (access != Access.ALLOWED) throw AccessErrors.of(access);
             switch (operation.getOperationCase()) {
-                case PUT -> service.put(operation.getPut(), result.of(Builder::setPut));
-                case DELETE -> service.delete(operation.getDelete(), result.of(Builder::setDelete));
-                case GET -> service.get(operation.getGet(), result.of(Builder::setGet));
+                case PUT ->
+                        service.put(operation.getPut(), result.of(PipelineResult.Builder::setPut));
+                case DELETE ->
+                        service.delete(
+                                operation.getDelete(),
+                                result.of(PipelineResult.Builder::setDelete));
+                case GET ->
+                        service.get(operation.getGet(), result.of(PipelineResult.Builder::setGet));
                 case TXN -> throw KeyspaceErrors.needsConsensus("transaction");
                 case OPERATION_NOT_SET -> throw PipelineLimits.emptyOperation();
             }
@@ -154,7 +158,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         }
 
         /** An observer that takes the place of a call, and stores the response in this result. */
-        <A> StreamObserver<A> of(BiFunction<Builder, A, Builder> set) {
+        <A> StreamObserver<A> of(
+                BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> set) {
             return Observers.of(
                     response -> succeed(set.apply(PipelineResult.newBuilder(), response).build()),
                     why -> fail((StatusRuntimeException) why));

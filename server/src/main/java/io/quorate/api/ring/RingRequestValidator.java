@@ -24,22 +24,16 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.SessionGuarantee;
 import io.quorate.v1.UpdateRequest;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /** Validates requests to a ring. Each method throws a gRPC error for an invalid request. */
-final class RingRequestValidator {
-
-    private final ServedRing ring;
-    private final ResponseHeaders headers;
-
-    RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
-        this.ring = ring;
-        this.headers = headers;
-    }
+record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
 
     static Bytes key(ByteString wire) {
         Bytes key = Requests.bytes(wire);
@@ -135,11 +129,9 @@ final class RingRequestValidator {
     private RingRequestOptions validated(
             RequestContext context, Optional<SessionTokenState> token, OptionalInt quorum) {
         token.ifPresent(its -> its.requireEpoch(ring.epoch()));
+        List<SessionGuarantee> guarantees = context.getGuaranteesList();
         RingSession session =
-                token.map(
-                                its ->
-                                        RingSessionCodec.session(
-                                                its.inRing(), context.getGuaranteesList()))
+                token.map(its -> RingSessionCodec.session(its.inRing(), guarantees))
                         .orElse(RingSession.NONE);
         // The session has used a group that this node does not know yet. The keyspace's name may
         // now belong to that group instead of this ring.
@@ -149,11 +141,9 @@ final class RingRequestValidator {
         }
         long waitNanos =
                 context.getWaitMs() > 0 ? Requests.nanos(context.getWaitMs()) : Long.MAX_VALUE;
-        return new RingRequestOptions(
-                context,
-                token,
-                new RingRequest.Options(
-                        quorum, timeoutNanos(context.getQuorum()), session, waitNanos));
+        long timeoutNanos = timeoutNanos(context.getQuorum());
+        var terms = new RingRequest.Options(quorum, timeoutNanos, session, waitNanos);
+        return new RingRequestOptions(context, token, terms);
     }
 
     /**

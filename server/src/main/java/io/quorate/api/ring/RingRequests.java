@@ -32,7 +32,8 @@ public final class RingRequests {
     /**
      * The route of a new keyspace.
      *
-     * @param requireNewVersion gets the name of a feature that needs cluster version 7
+     * @param requireNewVersion gets the name of a feature, and throws unless the cluster has
+     *     version 7
      */
     public static Route newRoute(
             CreateKeyspaceRequest request,
@@ -52,12 +53,9 @@ public final class RingRequests {
         byte[] secret = new byte[Ring.SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
         try {
-            var settings =
-                    RingSettings.requested(
-                            copies,
-                            requested.hasR() ? requested.getR() : majority,
-                            requested.hasW() ? requested.getW() : majority,
-                            conflict);
+            int r = requested.hasR() ? requested.getR() : majority;
+            int w = requested.hasW() ? requested.getW() : majority;
+            var settings = RingSettings.requested(copies, r, w, conflict);
             Collection<NodeId> candidates =
                     names.isEmpty() ? cluster.voters() : named(names, copies, cluster.voters());
             return new Route.OnRing(Ring.create(settings, Bytes.wrap(secret), candidates, zones));
@@ -138,12 +136,9 @@ public final class RingRequests {
                         old == RingSettings.majority(now.copies())
                                 ? RingSettings.majority(copies)
                                 : old;
-        var next =
-                RingSettings.requested(
-                        copies,
-                        request.hasR() ? request.getR() : kept.applyAsInt(now.r()),
-                        request.hasW() ? request.getW() : kept.applyAsInt(now.w()),
-                        now.conflict());
+        int r = request.hasR() ? request.getR() : kept.applyAsInt(now.r());
+        int w = request.hasW() ? request.getW() : kept.applyAsInt(now.w());
+        var next = RingSettings.requested(copies, r, w, now.conflict());
         boolean isChosen = request.hasR() || request.hasW();
         if (!isChosen && now.readsMeetWritesOf(now) && !next.readsMeetWritesOf(next))
             throw GrpcErrors.invalid(

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
+import io.quorate.call.SessionTokenState;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Sibling;
@@ -30,23 +31,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Passes calls to a ring, and turns its replies into headers and statuses. */
-final class RingResponses {
+record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
 
     /**
      * The largest receipt (the report of which replicas took part) in an error. Errors travel in
      * headers, which have only 8 KiB.
      */
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
-
-    private final ServedRing ring;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-
-    RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
-        this.ring = ring;
-        this.headers = headers;
-        this.failures = failures;
-    }
 
     /**
      * Submits a request to the ring. If that fails, this ends the client's call.
@@ -83,6 +74,11 @@ final class RingResponses {
         ring.mailboxes().post(ring.id(), new ReplicaInput.RingCall(call, callback));
     }
 
+    /** A header with only the cluster, node, ring and epoch. A ring has no term or revision. */
+    ResponseHeader.Builder header() {
+        return headers.ofEpoch(ring.epoch());
+    }
+
     ResponseHeader ofWrite(RingRequestOptions options, RingReply.Done done) {
         return header(options, done.session()).setQuorum(receipt(done.receipt())).build();
     }
@@ -104,13 +100,14 @@ final class RingResponses {
     }
 
     /**
-     * The header of a response that only returns a key's causal context. It names no write, which
-     * tells the client that it still has to send its delete.
+     * The header of a response to a delete that only returns the key's causal context. The header
+     * names no write, which tells the client that it still has to send the delete with that
+     * context.
      */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =
                 receipt(found).setContext(Payloads.toWire(found.items().getFirst().context()));
-        return headers.ofEpoch(ring.epoch()).setQuorum(receipt).build();
+        return header().setQuorum(receipt).build();
     }
 
     ResponseHeader ofPage(RingRequestOptions options, RingReply.Found found) {
@@ -118,14 +115,12 @@ final class RingResponses {
     }
 
     private ResponseHeader.Builder header(RingRequestOptions options, RingSession session) {
-        var header = headers.ofEpoch(ring.epoch());
+        var header = header();
         if (options.token().isEmpty()) return header;
+        SessionTokenState token = options.token().get();
         return header.setLevel(ConsistencyLevel.SESSION)
                 .addAllGuarantees(new LinkedHashSet<>(options.context().getGuaranteesList()))
-                .setSessionToken(
-                        options.token()
-                                .get()
-                                .withRing(ring.epoch(), RingSessionCodec.floor(session)));
+                .setSessionToken(token.withRing(ring.epoch(), RingSessionCodec.floor(session)));
     }
 
     private QuorumReceipt receipt(RingReply.Receipt write) {
@@ -170,10 +165,7 @@ final class RingResponses {
         unknown.receipt()
                 .map(this::receipt)
                 .filter(receipt -> receipt.getSerializedSize() <= RECEIPT_BYTES_MAX)
-                .ifPresent(
-                        receipt ->
-                                detail.setReceipt(
-                                        headers.ofEpoch(ring.epoch()).setQuorum(receipt)));
+                .ifPresent(receipt -> detail.setReceipt(header().setQuorum(receipt)));
         return GrpcErrors.status(
                 ApiError.TOO_FEW_REPLICAS.code(), "outcome unknown: " + unknown.why(), detail);
     }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Translates between a session in a ring and its part of a token. */
+/** Translates between the session state of a ring and the part of a session token that holds it. */
 final class RingSessionCodec {
 
     private RingSessionCodec() {}

@@ -1,5 +1,6 @@
 package io.quorate.api.ring;
 
+import io.quorate.call.ApiError;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
@@ -17,9 +18,9 @@ import java.util.function.Supplier;
 /**
  * The parts of one ring that its services use, only on the event loop.
  *
- * @param keyspace as it was created
+ * @param keyspace the keyspace as it was created
  * @param epochs supplies the cluster's current epoch
- * @param ring as this node knows it now
+ * @param ring the ring as this node knows it now
  * @param up this node, and the peers that seem to be up
  * @param isRemoved whether this node was removed from the cluster
  * @param limits the keyspace's current limits
@@ -47,6 +48,13 @@ public record ServedRing(
     /** Throws a gRPC error if a request names another keyspace. */
     void checkName(String name) {
         if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
+    }
+
+    /** Throws a gRPC error unless this node is a replica whose data is complete enough to save. */
+    public void checkGivesSnapshots() {
+        if (status.get().condition().givesSnapshots()) return;
+        throw ApiError.TOO_FEW_REPLICAS.notDone(
+                "this member is not a serving replica of keyspace '" + keyspace.name() + "'");
     }
 
     /** The cluster's current epoch, which may change during a ring's life. */

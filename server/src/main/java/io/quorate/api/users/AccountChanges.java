@@ -1,17 +1,18 @@
 package io.quorate.api.users;
 
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.group.GroupContext;
+import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.Permit;
-import io.quorate.auth.ReadGuard;
 import io.quorate.call.AccessErrors;
-import io.quorate.call.FailureCallback;
 import io.quorate.call.Observers;
 import io.quorate.call.Requests;
+import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.access.Right;
@@ -19,18 +20,33 @@ import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AccountsResponse;
+import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Submits changes of users and roles to group 1, and reads them. Runs on the event loop. */
-public final class AccountChanges {
+/**
+ * Submits changes of users and roles to group 1, and reads them. Runs on the event loop.
+ *
+ * @param otherLeader a channel to the peer port of group 1's leader, if that is another member
+ */
+public record AccountChanges(
+        EventLoop loop,
+        GroupContext group,
+        AccessControl access,
+        Supplier<Optional<Channel>> otherLeader) {
 
     /**
      * The longest time that the response to an account change waits for all groups to copy the
@@ -40,14 +56,18 @@ public final class AccountChanges {
 
     private static final long POLL_MILLIS = 10;
 
-    private final EventLoop loop;
-    private final GroupContext group;
-    private final AccessControl access;
-
-    public AccountChanges(EventLoop loop, GroupContext group, AccessControl access) {
-        this.loop = loop;
-        this.group = group;
-        this.access = access;
+    /**
+     * Has the leader make a change that this member wants on its own behalf.
+     *
+     * @param remotely calls the leader, if that is another member
+     * @param locally runs otherwise
+     */
+    void atLeader(long timeoutSeconds, Consumer<AuthGrpc.AuthStub> remotely, Runnable locally) {
+        otherLeader
+                .get()
+                .map(AuthGrpc::newStub)
+                .map(stub -> stub.withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS))
+                .ifPresentOrElse(remotely, locally);
     }
 
     /** Submits a change on behalf of the call that is being handled. */
@@ -67,19 +87,14 @@ public final class AccountChanges {
             AccountChange change,
             AccountsResponse.Builder response,
             StreamObserver<AccountsResponse> call) {
+        var command = new Command.ChangeAccounts(change);
+        BiFunction<Outcome, ReplicaPosition, AccountsResponse> done =
+                (_, position) -> response.setHeader(group.headers().ofChange(position)).build();
         Responses.checked(
                 call,
                 () -> {
-                    var command = new Command.ChangeAccounts(change);
                     requireUsers(permit, command);
-                    group.writes()
-                            .command(
-                                    permit,
-                                    command,
-                                    afterCopies(call),
-                                    (_, position) ->
-                                            response.setHeader(group.headers().ofChange(position))
-                                                    .build());
+                    group.writes().command(permit, command, afterCopies(call), done);
                 });
     }
 
@@ -101,17 +116,14 @@ public final class AccountChanges {
             String password,
             Function<String, AccountChange> change,
             StreamObserver<AccountsResponse> call) {
+        Consumer<String> submit = hash -> submit(permit, change.apply(hash), call);
         Responses.checked(
                 call,
                 () -> {
                     var command = new Command.ChangeAccounts(change.apply(""));
                     Requests.check(Limits.whyInvalid(command));
                     requireUsers(permit, command);
-                    access.passwords()
-                            .hash(
-                                    password,
-                                    why -> Responses.fail(call, why),
-                                    hash -> submit(permit, change.apply(hash), call));
+                    access.passwords().hash(password, why -> Responses.fail(call, why), submit);
                 });
     }
 
@@ -139,11 +151,8 @@ public final class AccountChanges {
         if (lagging.isEmpty() || System.nanoTime() - endNanos > 0 || Responses.isCancelled(call)) {
             Responses.send(call, done.toBuilder().addAllLaggingKeyspaces(lagging).build());
         } else {
-            var _ =
-                    loop.schedule(
-                            () -> awaitCopies(version, endNanos, done, call),
-                            POLL_MILLIS,
-                            TimeUnit.MILLISECONDS);
+            Runnable again = () -> awaitCopies(version, endNanos, done, call);
+            var _ = loop.schedule(again, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -154,24 +163,17 @@ public final class AccountChanges {
      */
     void read(StreamObserver<?> call, BiConsumer<KeyValueMachine, ResponseHeader> then) {
         Permit permit = Permit.ofCall();
-        FailureCallback caller = FailureCallback.of(call, group.failures());
-        ReadGuard guard = (state, _) -> permit.authorize(state, user -> user.has(Right.ROOT));
-        group.names()
-                .read(
-                        ReadLevel.LINEARIZABLE::read,
-                        Keyspaces.DEFAULT_NAME,
-                        caller,
-                        (state, position, keyspace) -> {
-                            if (!state.accounts().isEnabled())
-                                caller.refused(AccessErrors.of(AccountRefusal.USERS_OFF));
-                            else if (guard.admits(state, keyspace, caller))
-                                Responses.checked(
-                                        call,
-                                        () ->
-                                                then.accept(
-                                                        state,
-                                                        ReadLevel.LINEARIZABLE.header(
-                                                                group.headers(), position)));
-                        });
+        ReadLevel level = ReadLevel.LINEARIZABLE;
+        KeyspaceResolver.KeyspaceReader reader =
+                (state, position, _) -> {
+                    Access root = permit.authorize(state, user -> user.has(Right.ROOT));
+                    ResponseHeader header = level.header(group.headers(), position);
+                    if (!state.accounts().isEnabled())
+                        Responses.fail(call, AccessErrors.of(AccountRefusal.USERS_OFF));
+                    else if (root != Access.ALLOWED) Responses.fail(call, AccessErrors.of(root));
+                    else Responses.checked(call, () -> then.accept(state, header));
+                };
+        KeyspaceResolver names = group.names();
+        names.read(level::read, Keyspaces.DEFAULT_NAME, names.failureCallback(call), reader);
     }
 }

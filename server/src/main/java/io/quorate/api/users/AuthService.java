@@ -47,7 +47,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     private final AccessControl access;
     private final AccountChanges changes;
-    private final MemberRequests toLeader;
+    private final SigningKeyPublisher signingKey;
     private final Precondition canEnable;
     private final Supplier<ResponseHeader> header;
 
@@ -55,14 +55,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
      * @param header supplies the response header of an eventual read of group 1
      */
     public AuthService(
-            AccessControl access,
-            AccountChanges changes,
-            MemberRequests toLeader,
-            Precondition canEnable,
-            Supplier<ResponseHeader> header) {
-        this.access = access;
+            AccountChanges changes, Precondition canEnable, Supplier<ResponseHeader> header) {
+        this.access = changes.access();
         this.changes = changes;
-        this.toLeader = toLeader;
+        this.signingKey = new SigningKeyPublisher(changes);
         this.canEnable = canEnable;
         this.header = header;
     }
@@ -71,36 +67,42 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();
-        Consumer<StatusRuntimeException> refused = why -> Responses.fail(call, why);
         access.sync()
                 .catchUp(
                         isCurrent -> {
-                            Accounts accounts = access.rights().first();
                             if (Responses.isCancelled(call)) return;
-                            if (!isCurrent && (!accounts.isEnabled() || access.sync().isTooStale()))
-                                refused.accept(AccessErrors.notConfirmed());
-                            else if (!accounts.isEnabled())
-                                refused.accept(AccessErrors.of(AccountRefusal.USERS_OFF));
-                            else if (isMalformed(request))
-                                refused.accept(AccessErrors.wrongPassword());
-                            else
-                                access.passwords()
-                                        .check(
-                                                accounts.named(request.getUser()),
-                                                request.getUser(),
-                                                request.getPassword(),
-                                                address,
-                                                refused,
-                                                user -> issue(user, expiry(request), call));
+                            if (!isCurrent
+                                    && (!access.rights().first().isEnabled()
+                                            || access.sync().isTooStale()))
+                                Responses.fail(call, AccessErrors.notConfirmed());
+                            else checkPassword(request, address, call);
                         });
     }
 
+    private void checkPassword(
+            SignInRequest request, String address, StreamObserver<SignInResponse> call) {
+        Accounts accounts = access.rights().first();
+        String name = request.getUser();
+        Consumer<StatusRuntimeException> refused = why -> Responses.fail(call, why);
+        Consumer<User> accepted = user -> issue(user, expiry(request), call);
+        if (!accounts.isEnabled()) refused.accept(AccessErrors.of(AccountRefusal.USERS_OFF));
+        else if (isMalformed(request)) refused.accept(AccessErrors.wrongPassword());
+        else
+            access.passwords()
+                    .check(
+                            accounts.named(name),
+                            name,
+                            request.getPassword(),
+                            address,
+                            refused,
+                            accepted);
+    }
+
     private static boolean isMalformed(SignInRequest request) {
+        // A name is valid if a command that holds only this name is valid.
+        var naming = new Command.ChangeAccounts(new AccountChange.SignOut(request.getUser()));
         return Secrets.whyInvalidPassword(request.getPassword()).isPresent()
-                || Limits.whyInvalid(
-                                new Command.ChangeAccounts(
-                                        new AccountChange.SignOut(request.getUser())))
-                        .isPresent();
+                || Limits.whyInvalid(naming).isPresent();
     }
 
     private Tokens.Expiry expiry(SignInRequest request) {
@@ -114,38 +116,27 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         ResponseHeader now = header.get();
         var response =
                 SignInResponse.newBuilder().setHeader(now).setTtlMs(Tokens.LIFETIME.toMillis());
-        access.tokens()
-                .issue(
-                        expiry,
-                        now.getEpoch(),
-                        user.caller(),
-                        why -> Responses.fail(call, why),
-                        token ->
-                                toLeader.publishKey(
-                                        () ->
-                                                Responses.send(
-                                                        call, response.setToken(token).build())));
+        Consumer<String> respond =
+                token ->
+                        signingKey.publish(
+                                () -> Responses.send(call, response.setToken(token).build()));
+        Consumer<StatusRuntimeException> refused = why -> Responses.fail(call, why);
+        access.tokens().issue(expiry, now.getEpoch(), user.caller(), refused, respond);
     }
 
     @Override
     public void status(AuthStatusRequest request, StreamObserver<AuthStatusResponse> call) {
         Optional<Caller> caller = Permit.ofCall().caller();
-        access.sync()
-                .catchUp(
-                        _ -> {
-                            Accounts accounts = access.rights().first();
-                            var response =
-                                    AuthStatusResponse.newBuilder()
-                                            .setHeader(header.get())
-                                            .setEnabled(accounts.isEnabled());
-                            caller.filter(_ -> accounts.isEnabled())
-                                    .map(its -> accounts.users().get(its.user()))
-                                    .ifPresent(
-                                            user ->
-                                                    response.setUser(user.name())
-                                                            .addAllRoles(user.roles()));
-                            Responses.send(call, response.build());
-                        });
+        access.sync().catchUp(_ -> Responses.send(call, status(caller)));
+    }
+
+    private AuthStatusResponse status(Optional<Caller> caller) {
+        Accounts accounts = access.rights().first();
+        var response = AuthStatusResponse.newBuilder().setHeader(header.get());
+        caller.filter(_ -> accounts.isEnabled())
+                .map(its -> accounts.users().get(its.user()))
+                .ifPresent(user -> response.setUser(user.name()).addAllRoles(user.roles()));
+        return response.setEnabled(accounts.isEnabled()).build();
     }
 
     /**
@@ -154,15 +145,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
      */
     @Override
     public void enable(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
-        Responses.checked(
-                call,
-                () -> {
-                    if (access.rights().first().isEnabled())
-                        throw AccessErrors.of(AccountRefusal.USERS_ON);
-                    if (request.getOpen() && !request.getRootPassword().isEmpty())
-                        throw GrpcErrors.invalid("with open, set the password of root afterwards");
-                    canEnable.require(call, () -> submit(request, call));
-                });
+        if (access.rights().first().isEnabled()) throw AccessErrors.of(AccountRefusal.USERS_ON);
+        if (request.getOpen() && !request.getRootPassword().isEmpty())
+            throw GrpcErrors.invalid("with open, set the password of root afterwards");
+        canEnable.require(call, () -> submit(request, call));
     }
 
     private void submit(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {

@@ -114,16 +114,10 @@ public final class RolesService extends RolesGrpc.RolesImplBase {
         Map<Integer, String> names = new HashMap<>(Map.of(Grant.ALL_KEYSPACES, ALL_KEYSPACES));
         state.keyspaces().all().forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
         var response = ListRolesResponse.newBuilder();
-        state.accounts()
-                .rolesIn(names::containsKey)
-                .forEach(
-                        (role, grants) ->
-                                response.addRolesBuilder()
-                                        .setName(role)
-                                        .addAllGrants(
-                                                grants.stream()
-                                                        .map(grant -> toWire(grant, names))
-                                                        .toList()));
+        for (var role : state.accounts().rolesIn(names::containsKey).entrySet()) {
+            var wire = response.addRolesBuilder().setName(role.getKey());
+            role.getValue().forEach(grant -> wire.addGrants(toWire(grant, names)));
+        }
         return response;
     }
 

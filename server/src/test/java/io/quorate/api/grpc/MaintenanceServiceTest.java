@@ -14,6 +14,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
@@ -26,9 +27,7 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
-import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.snapshot.ByteRateLimiter;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
@@ -37,11 +36,13 @@ import io.quorate.replica.snapshot.SnapshotFile;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.transport.Payloads;
+import io.quorate.transport.Responses;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
 import io.quorate.v1.ReleaseSnapshotRequest;
 import io.quorate.v1.ReleaseSnapshotResponse;
+import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TakeSnapshotRequest;
 import io.quorate.v1.TakeSnapshotResponse;
 
@@ -84,15 +85,17 @@ final class MaintenanceServiceTest {
         service =
                 new MaintenanceService(
                         loop.eventLoop(),
-                        HeaderSource.of(
-                                this.new Turns(),
-                                new ResponseHeaders(identity),
-                                new GrpcErrors(new PeerDirectory())),
+                        (_, then) -> then.accept(header(new ResponseHeaders(identity))),
                         new GrpcErrors(new PeerDirectory()),
                         source,
+                        () -> {},
                         new ByteRateLimiter(MIB, MIB),
                         time::nanoTime);
-        service.start();
+    }
+
+    private ResponseHeader header(ResponseHeaders headers) {
+        var position = new ReplicaPosition(3, new Floor(state.epoch(), state.revision()));
+        return headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL);
     }
 
     @AfterEach
@@ -263,7 +266,8 @@ final class MaintenanceServiceTest {
 
     private Asked<TakeSnapshotResponse> takeSnapshot() {
         var asked = new Asked<TakeSnapshotResponse>();
-        service.takeSnapshot(TakeSnapshotRequest.getDefaultInstance(), asked);
+        Responses.checked(
+                asked, () -> service.takeSnapshot(TakeSnapshotRequest.getDefaultInstance(), asked));
         loop.runPendingTasks();
         return asked;
     }
@@ -283,14 +287,14 @@ final class MaintenanceServiceTest {
 
     private Asked<ReadSnapshotResponse> read(Manifest manifest, int file, long offset, int length) {
         var asked = new Asked<ReadSnapshotResponse>();
-        service.readSnapshot(
+        var request =
                 ReadSnapshotRequest.newBuilder()
                         .setSnapshot(Payloads.toWire(manifest.id()))
                         .setFile(file)
                         .setOffset(offset)
                         .setLength(length)
-                        .build(),
-                asked);
+                        .build();
+        Responses.checked(asked, () -> service.readSnapshot(request, asked));
         loop.runPendingTasks();
         return asked;
     }
@@ -342,24 +346,6 @@ final class MaintenanceServiceTest {
 
         @Override
         public void onCompleted() {}
-    }
-
-    /** Every read is served at once. */
-    private final class Turns implements ReplicaMailbox {
-
-        @Override
-        public void post(ReplicaInput arrival) {
-            if (!(arrival instanceof ReplicaInput.Read read)) throw new AssertionError(arrival);
-            read.callback()
-                    .serve(
-                            state,
-                            new ReplicaPosition(3, new Floor(state.epoch(), state.revision())));
-        }
-
-        @Override
-        public ReplicaStatus status() {
-            throw new AssertionError("nobody asks for it here");
-        }
     }
 
     /** A snapshot source that runs on the caller's thread. */
