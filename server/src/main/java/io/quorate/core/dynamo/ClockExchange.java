@@ -54,6 +54,16 @@ final class ClockExchange {
         return Optional.ofNullable(reports.get(member));
     }
 
+    /** The writes that a member has, by its last report; none if it has not reported. */
+    DotSet seenBy(NodeId member) {
+        return reportOf(member).map(ClockReport::seen).orElse(DotSet.NONE);
+    }
+
+    /** The writes that can be pulled from a member without a full sync, by its last report. */
+    DotSet offeredBy(NodeId member) {
+        return reportOf(member).map(its -> its.seen().without(its.unlisted())).orElse(DotSet.NONE);
+    }
+
     /** Whether each of the members has sent a report that satisfies the predicate. */
     boolean allReport(List<NodeId> members, Predicate<ClockReport> holds) {
         return members.stream().allMatch(member -> reportOf(member).filter(holds).isPresent());
@@ -151,15 +161,10 @@ final class ClockExchange {
     }
 
     private RingStatus.Peer status(NodeId peer) {
-        DotSet its =
-                reportOf(peer)
-                        .map(ClockReport::seen)
-                        .orElse(reportedDots.getOrDefault(peer, DotSet.NONE));
-        long lacks = ctx.buffer.durable().clock().listed().without(its).size();
-        DotSet offered =
-                reportOf(peer).map(it -> it.seen().without(it.unlisted())).orElse(DotSet.NONE);
-        boolean isAhead = !ctx.buffer.durable().clock().seen().covers(offered);
-        return new RingStatus.Peer(
-                peer, reportOf(peer).map(ClockReport::condition), lacks, isAhead);
+        NodeClock own = ctx.buffer.durable().clock();
+        Optional<ReplicaCondition> condition = reportOf(peer).map(ClockReport::condition);
+        DotSet earlier = reportedDots.getOrDefault(peer, DotSet.NONE);
+        long lacks = own.listed().without(condition.isPresent() ? seenBy(peer) : earlier).size();
+        return new RingStatus.Peer(peer, condition, lacks, !own.seen().covers(offeredBy(peer)));
     }
 }

@@ -21,21 +21,11 @@ final class ClockGapCloser {
     private static final int QUIET_TICKS = 6;
 
     private final RingContext ctx;
-    private final RowMerger merger;
-    private final ClockExchange clockExchange;
-    private final DotAllocator dotAllocator;
     private DotSet gaps = DotSet.NONE;
     private int quietTicks;
 
-    ClockGapCloser(
-            RingContext ctx,
-            RowMerger merger,
-            ClockExchange clockExchange,
-            DotAllocator dotAllocator) {
+    ClockGapCloser(RingContext ctx) {
         this.ctx = ctx;
-        this.merger = merger;
-        this.clockExchange = clockExchange;
-        this.dotAllocator = dotAllocator;
     }
 
     /** The members that must report before the current gaps can be closed. */
@@ -50,18 +40,16 @@ final class ClockGapCloser {
 
     void tick() {
         DotSet before = gaps;
-        gaps =
-                ctx.is(ReplicaCondition.SERVING)
-                        ? retiredDots().without(ctx.buffer.clock().seen())
-                        : DotSet.NONE;
+        boolean isServing = ctx.is(ReplicaCondition.SERVING);
+        gaps = isServing ? retiredDots().without(ctx.buffer.clock().seen()) : DotSet.NONE;
         if (gaps.isEmpty()) return;
         ctx.scheduleTick();
         quietTicks = before.covers(gaps) && nobodyHasAny() ? quietTicks + 1 : 0;
-        if (quietTicks >= QUIET_TICKS) merger.setClock(ctx.buffer.clock().withClosed(gaps));
+        if (quietTicks >= QUIET_TICKS) ctx.merger.setClock(ctx.buffer.clock().withClosed(gaps));
     }
 
     private DotSet retiredDots() {
-        DotSet retiredDots = dotAllocator.retiredDots();
+        DotSet retiredDots = ctx.dotAllocator.retiredDots();
         for (int seat = 0; seat < ctx.ring().seats().size(); seat++) {
             if (ctx.ring().stage(seat) == Ring.Stage.GONE)
                 retiredDots = retiredDots.with(DotSet.ofSeat(seat));
@@ -70,11 +58,12 @@ final class ClockGapCloser {
     }
 
     private boolean nobodyHasAny() {
-        return clockExchange.ownReport(ctx.self).isSteady()
+        ClockExchange reports = ctx.clockExchange;
+        return reports.ownReport(ctx.self).isSteady()
                 && ctx.buffer.clock().strays().isEmpty()
-                && witnesses().stream().allMatch(member -> clockExchange.missedTicks(member) == 0)
-                && clockExchange.allReport(
+                && witnesses().stream().allMatch(member -> reports.missedTicks(member) == 0)
+                && reports.allReport(
                         ctx.peers(), its -> its.isSteady() && !its.seen().intersects(gaps))
-                && clockExchange.allReport(nonHolders(), ClockReport::isSettled);
+                && reports.allReport(nonHolders(), ClockReport::isSettled);
     }
 }

@@ -25,11 +25,10 @@ final class Counters {
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < shares.size(); i++) {
+            Dot dot = shares.get(i).dot();
             boolean isOutdated =
                     i + 1 < shares.size()
-                            && DotSet.of(shares.get(i + 1).dot())
-                                    .gapless()
-                                    .covers(shares.get(i).dot());
+                            && DotSet.of(shares.get(i + 1).dot()).gapless().covers(dot);
             Bytes share = shares.get(i).value().orElseThrow();
             if (!isOutdated && !share.isEmpty()) sum = sum.add(new BigInteger(share.toArray()));
         }
@@ -43,11 +42,8 @@ final class Counters {
     /** The counter as clients see it: one value in decimal, or none. */
     static List<Sibling> visibleValues(List<Sibling> shares) {
         if (shares.isEmpty()) return shares;
-        return List.of(
-                new Sibling(
-                        shares.getLast().dot(),
-                        0,
-                        Optional.of(Bytes.utf8(sum(shares).toString()))));
+        Bytes decimal = Bytes.utf8(sum(shares).toString());
+        return List.of(new Sibling(shares.getLast().dot(), 0, Optional.of(decimal)));
     }
 
     /**

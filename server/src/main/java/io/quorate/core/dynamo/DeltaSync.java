@@ -20,8 +20,6 @@ import java.util.TreeMap;
 final class DeltaSync {
 
     private final RingContext ctx;
-    private final RowMerger merger;
-    private final ClockExchange clockExchange;
     private final Timers.Timer pageTimer;
 
     /** Writes whose rows were too large to merge. They are skipped until the next tick. */
@@ -29,10 +27,8 @@ final class DeltaSync {
 
     private int turn;
 
-    DeltaSync(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
+    DeltaSync(RingContext ctx) {
         this.ctx = ctx;
-        this.merger = merger;
-        this.clockExchange = clockExchange;
         this.pageTimer = ctx.timers.timer();
     }
 
@@ -50,11 +46,7 @@ final class DeltaSync {
         List<NodeId> peers = ctx.peers();
         Collections.rotate(peers, turn++);
         for (NodeId peer : peers) {
-            DotSet offered =
-                    clockExchange
-                            .reportOf(peer)
-                            .map(its -> its.seen().without(its.unlisted()))
-                            .orElse(DotSet.NONE);
+            DotSet offered = ctx.clockExchange.offeredBy(peer);
             DotSet wanted = offered.without(ctx.buffer.clock().seen()).without(postponed);
             if (wanted.isEmpty()) continue;
             ctx.send(peer, new RingMessage.Pull(wanted));
@@ -64,7 +56,7 @@ final class DeltaSync {
     }
 
     private void giveUp(NodeId peer) {
-        clockExchange.dropReport(peer);
+        ctx.clockExchange.dropReport(peer);
         pullIfBehind();
     }
 
@@ -75,14 +67,14 @@ final class DeltaSync {
         missing.changes().forEach((dot, key) -> writes.merge(key, DotSet.of(dot), DotSet::with));
         ctx.forAPage(
                 writes.keySet(), key -> merge(key, missing.page().filled(key), writes.get(key)));
-        merger.setClock(ctx.buffer.clock().withClosed(missing.closed()));
-        if (writes.isEmpty() && missing.closed().isEmpty()) clockExchange.dropReport(from);
+        ctx.merger.setClock(ctx.buffer.clock().withClosed(missing.closed()));
+        if (writes.isEmpty() && missing.closed().isEmpty()) ctx.clockExchange.dropReport(from);
         pageTimer.cancel();
         ctx.buffer.whenDurable(this::pullIfBehind);
     }
 
     private void merge(Bytes key, Row row, DotSet writes) {
-        switch (merger.merge(key, row, writes)) {
+        switch (ctx.merger.merge(key, row, writes)) {
             case CHANGED -> ctx.count(RingStatus.Count.ROWS_PULLED);
             case TOO_LARGE -> postponed = postponed.with(writes);
             case UNCHANGED -> {}

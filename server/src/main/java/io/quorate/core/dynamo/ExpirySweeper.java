@@ -1,5 +1,6 @@
 package io.quorate.core.dynamo;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.StoreEdit;
@@ -20,7 +21,6 @@ final class ExpirySweeper {
     private static final long SLEEP_MILLIS_MAX = 60_000;
 
     private final RingContext ctx;
-    private final RowMerger merger;
     private final WriteCoordinator writes;
     private final Timers.Timer timer;
 
@@ -35,12 +35,11 @@ final class ExpirySweeper {
     /** The first entry of this page whose delete was refused. */
     private Optional<Expiry> refused = Optional.empty();
 
-    ExpirySweeper(RingContext ctx, RowMerger merger, WriteCoordinator writes) {
+    ExpirySweeper(RingContext ctx, WriteCoordinator writes) {
         this.ctx = ctx;
-        this.merger = merger;
         this.writes = writes;
         this.timer = ctx.timers.timer();
-        merger.onExpiryStored(this::rewindTo);
+        ctx.merger.onExpiryStored(this::rewindTo);
     }
 
     private void rewindTo(Expiry entry) {
@@ -55,11 +54,8 @@ final class ExpirySweeper {
         timer.cancel();
         isSweeping = false;
         if (next.isEmpty() || !ctx.is(ReplicaCondition.SERVING)) return;
-        long due =
-                Math.max(
-                        0,
-                        ctx.time().earliestMillis()
-                                - STAGGER_MILLIS * ctx.ring().replicas().indexOf(ctx.self));
+        long staggerMillis = STAGGER_MILLIS * ctx.ring().replicas().indexOf(ctx.self);
+        long due = Math.max(0, ctx.time().earliestMillis() - staggerMillis);
         refused = Optional.empty();
         if (next.get().millis() <= due) sweepPage(due);
         if (next.isEmpty()) return;
@@ -77,29 +73,16 @@ final class ExpirySweeper {
     private void sweepPage(long due) {
         List<Expiry> page = ctx.stored.expiries(next.orElseThrow());
         next = page.stream().findFirst();
-        ctx.forAPage(
-                page.stream().takeWhile(entry -> entry.millis() <= due).toList(),
-                entry -> {
-                    if (refused.isPresent()) return;
-                    expire(entry);
-                    next =
-                            refused.or(
-                                    () ->
-                                            Optional.of(
-                                                    new Expiry(
-                                                            entry.millis(),
-                                                            entry.key().successor())));
-                });
+        ctx.forAPage(page.stream().takeWhile(it -> it.millis() <= due).toList(), this::expire);
     }
 
     /** Expires a row's values, or drops an index entry that a corrupt row left behind. */
     private void expire(Expiry entry) {
-        if (merger.row(entry.key()).expiresMillis() == entry.millis())
-            writes.expire(entry.key(), () -> refused = Optional.of(entry));
-        else
-            ctx.buffer.change(
-                    ctx.buffer.metadata(),
-                    List.of(new StoreEdit.DropExpiry(entry)),
-                    entry.key().size());
+        if (refused.isPresent()) return;
+        Bytes key = entry.key();
+        if (ctx.merger.row(key).expiresMillis() == entry.millis())
+            writes.expire(key, () -> refused = Optional.of(entry));
+        else ctx.buffer.edit(new StoreEdit.DropExpiry(entry), key.size());
+        next = Optional.of(refused.orElse(new Expiry(entry.millis(), key.successor())));
     }
 }

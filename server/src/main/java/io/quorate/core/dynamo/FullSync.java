@@ -29,7 +29,6 @@ final class FullSync {
     }
 
     private final RingContext ctx;
-    private final RowMerger merger;
     private final NodeId peer;
     private final Consumer<End> then;
     private final Timers.Timer retryTimer;
@@ -37,9 +36,8 @@ final class FullSync {
     private DotSet seenAtStart = DotSet.NONE;
     private boolean isOver;
 
-    FullSync(RingContext ctx, RowMerger merger, NodeId peer, Consumer<End> then) {
+    FullSync(RingContext ctx, NodeId peer, Consumer<End> then) {
         this.ctx = ctx;
-        this.merger = merger;
         this.peer = peer;
         this.then = then;
         this.retryTimer = ctx.timers.timer();
@@ -68,17 +66,18 @@ final class FullSync {
         if (response.id() != request.id() || !ctx.acceptsRows()) return;
         RowPage theirs = response.page();
         if (request.from().isEmpty()) seenAtStart = theirs.seen();
-        merger.setFullSyncProgress(seenAtStart, request.from());
+        ctx.merger.setFullSyncProgress(seenAtStart, request.from());
         List<RowPage> both = List.of(theirs, ctx.buffer.page(request.from(), theirs.next()));
         Optional<Bytes> next = RowPage.end(both);
         boolean hasLostWrites = !theirs.seen().covers(seenAtStart);
         if (hasLostWrites || !mergeAll(RowPage.keys(both), theirs)) {
             giveUp();
         } else if (next.isPresent()) {
-            merger.setFullSyncProgress(seenAtStart, next.get());
+            ctx.merger.setFullSyncProgress(seenAtStart, next.get());
             continueAt(next.get());
         } else {
-            merger.setClock(ctx.buffer.clock().withClosed(response.closed()).withSeen(seenAtStart));
+            ctx.merger.setClock(
+                    ctx.buffer.clock().withClosed(response.closed()).withSeen(seenAtStart));
             ctx.count(RingStatus.Count.WALKS);
             end(End.COMPLETE);
         }
@@ -86,7 +85,7 @@ final class FullSync {
 
     private boolean mergeAll(Set<Bytes> keys, RowPage theirs) {
         for (Bytes key : keys) {
-            RowMerger.Result result = merger.merge(key, theirs.filled(key), DotSet.NONE);
+            RowMerger.Result result = ctx.merger.merge(key, theirs.filled(key), DotSet.NONE);
             if (result == RowMerger.Result.TOO_LARGE) return false;
             if (result == RowMerger.Result.CHANGED) ctx.count(RingStatus.Count.ROWS_PULLED);
         }
@@ -100,7 +99,7 @@ final class FullSync {
     private void end(End how) {
         isOver = true;
         retryTimer.cancel();
-        merger.setFullSyncProgress(DotSet.NONE, Bytes.EMPTY);
+        ctx.merger.setFullSyncProgress(DotSet.NONE, Bytes.EMPTY);
         then.accept(how);
     }
 }

@@ -20,15 +20,13 @@ final class HintReplay {
     private static final long NANOS_PER_BYTE = 240;
 
     private final RingContext ctx;
-    private final RowMerger merger;
     private final DeltaSync deltaSync;
 
     /** A timer that is set while a member's hints are being fetched. */
     private final Timers.Timer busy;
 
-    HintReplay(RingContext ctx, RowMerger merger, DeltaSync deltaSync) {
+    HintReplay(RingContext ctx, DeltaSync deltaSync) {
         this.ctx = ctx;
-        this.merger = merger;
         this.deltaSync = deltaSync;
         this.busy = ctx.timers.timer();
     }
@@ -49,7 +47,7 @@ final class HintReplay {
         ctx.forAPage(
                 hints,
                 hint -> {
-                    if (merger.merge(hint.key(), hint.row(), DotSet.NONE)
+                    if (ctx.merger.merge(hint.key(), hint.row(), DotSet.NONE)
                             != RowMerger.Result.TOO_LARGE) taken.add(hint.id());
                 });
         long pauseNanos = NANOS_PER_BYTE * hints.stream().mapToLong(Hint::bytes).sum();

@@ -68,27 +68,19 @@ final class LocalWriter {
     }
 
     private final RingContext ctx;
-    private final RowMerger merger;
-    private final DotAllocator dotAllocator;
     private final LastWriterWins stamps = new LastWriterWins();
     private final RecentIncrements increments = new RecentIncrements();
 
-    LocalWriter(RingContext ctx, RowMerger merger, DotAllocator dotAllocator) {
+    LocalWriter(RingContext ctx) {
         this.ctx = ctx;
-        this.merger = merger;
-        this.dotAllocator = dotAllocator;
     }
 
     /** Assigns a dot to a write and applies it, unless it exceeds a limit. */
     Result apply(RingMessage.Coordinate write) {
-        return dotAllocator
-                .next()
-                .map(dot -> apply(write, dot))
-                .orElse(new Rejected(RingRefusals.SIBLINGS_FULL));
-    }
-
-    private Result apply(RingMessage.Coordinate write, Dot dot) {
-        Row before = merger.row(write.key());
+        Optional<Dot> next = ctx.dotAllocator.next();
+        if (next.isEmpty()) return new Rejected(RingRefusals.SIBLINGS_FULL);
+        Dot dot = next.get();
+        Row before = ctx.merger.row(write.key());
         // If a context already covers the new dot, the merge would drop the write as superseded.
         if (before.context().covers(dot) || write.observed().context().covers(dot))
             return new Rejected(RingRefusals.FOREIGN_CONTEXT);
@@ -97,17 +89,13 @@ final class LocalWriter {
         Row after = before.merge(own);
         Optional<RingReply.Refused> refusal = whyRefuse(write, before, after);
         if (refusal.isPresent()) return new Rejected(refusal.get());
-        if (merger.merge(write.key(), after, DotSet.of(dot)) == RowMerger.Result.TOO_LARGE)
+        if (ctx.merger.merge(write.key(), after, DotSet.of(dot)) == RowMerger.Result.TOO_LARGE)
             return new Rejected(RingRefusals.SIBLINGS_FULL);
-        dotAllocator.markIssued(dot);
+        ctx.dotAllocator.markIssued(dot);
         change.whenWritten.run();
-        int superseded =
-                before.filter(
-                                old ->
-                                        own.context().covers(old.dot())
-                                                && !old.isExpiredAt(ctx.time().correctedMillis()))
-                        .values()
-                        .size();
+        long now = ctx.time().correctedMillis();
+        Row replaced = before.filter(it -> own.context().covers(it.dot()) && !it.isExpiredAt(now));
+        int superseded = replaced.values().size();
         OptionalLong sum =
                 write.mutation() instanceof Mutation.Increment
                         ? OptionalLong.of(Counters.sum(after.values()).longValue())
@@ -123,17 +111,10 @@ final class LocalWriter {
 
     private Change change(RingMessage.Coordinate write, Dot dot, Row before) {
         return switch (write.mutation()) {
-            case Mutation.Put put ->
-                    new Change(
-                            sibling(dot, Optional.of(put.value()), put.ttlMillis(), before),
-                            implied(before));
+            case Mutation.Put put -> plain(dot, Optional.of(put.value()), put.ttlMillis(), before);
             case Mutation.Delete _, Mutation.Remove _ ->
                     restOfShare(write, dot, before)
-                            .orElseGet(
-                                    () ->
-                                            new Change(
-                                                    sibling(dot, Optional.empty(), 0, before),
-                                                    implied(before)));
+                            .orElseGet(() -> plain(dot, Optional.empty(), 0, before));
             case Mutation.Add add ->
                     new Change(
                             sibling(dot, Optional.of(add.element()), add.ttlMillis(), before),
@@ -144,13 +125,16 @@ final class LocalWriter {
         };
     }
 
+    /** The change for a put, or for a delete if there is no value. */
+    private Change plain(Dot dot, Optional<Bytes> value, long ttlMillis, Row before) {
+        return new Change(sibling(dot, value, ttlMillis, before), implied(before));
+    }
+
     private Sibling sibling(Dot dot, Optional<Bytes> value, long ttlMillis, Row before) {
-        long stamp =
-                LastWriterWins.appliesTo(ctx.ring())
-                        ? stamps.stamp(ctx.time().correctedMillis(), before)
-                        : 0;
-        return new Sibling(
-                dot, stamp, value, ttlMillis == 0 ? 0 : ctx.time().latestMillis() + ttlMillis);
+        boolean isStamped = LastWriterWins.appliesTo(ctx.ring());
+        long stamp = isStamped ? stamps.stamp(ctx.time().correctedMillis(), before) : 0;
+        long expiresMillis = ttlMillis == 0 ? 0 : ctx.time().latestMillis() + ttlMillis;
+        return new Sibling(dot, stamp, value, expiresMillis);
     }
 
     /**
@@ -161,22 +145,14 @@ final class LocalWriter {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
             return Optional.empty();
         DotSet seen = delete.observed().context();
-        DotSet ofIncarnation = DotSet.of(dot).gapless();
-        Row own =
-                before.filter(
-                        share ->
-                                !share.isDelete()
-                                        && ofIncarnation.covers(share.dot())
-                                        && !seen.covers(share.dot()));
+        DotSet unseen = DotSet.of(dot).gapless().without(seen);
+        Row own = before.filter(share -> !share.isDelete() && unseen.covers(share.dot()));
         if (own.siblings().size() != 1) return Optional.empty();
-        return increments
-                .unseenBy(delete.key(), own.siblings().getFirst().dot(), seen)
-                .map(
-                        rest ->
-                                new Change(
-                                        new Sibling(dot, 0, rest.sum().map(Counters::share)),
-                                        implied(before).with(own.dots()),
-                                        rest::written));
+        var rest = increments.unseenBy(delete.key(), own.siblings().getFirst().dot(), seen);
+        if (rest.isEmpty()) return Optional.empty();
+        var share = new Sibling(dot, 0, rest.get().sum().map(Counters::share));
+        DotSet replaced = implied(before).with(own.dots());
+        return Optional.of(new Change(share, replaced, rest.get().whenWritten()));
     }
 
     private Change increment(Bytes key, Dot dot, long amount, Row known) {
@@ -228,10 +204,10 @@ final class LocalWriter {
      * accept writes meanwhile, and merges ignore quotas.
      */
     private boolean exceedsQuota(Bytes key, Row before, Row after) {
-        if (ctx.quota().equals(Quota.NONE)) return false;
+        if (ctx.quota.equals(Quota.NONE)) return false;
         RowTotals now = ctx.buffer.metadata().totals();
         RowTotals then = now.plus(RowTotals.of(key, after)).minus(RowTotals.of(key, before));
-        return ctx.quota().isExceeded(now, then);
+        return ctx.quota.isExceeded(now, then);
     }
 
     /** The siblings that a write supersedes although its writer has not seen them. */

@@ -18,20 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Serves the requests of peers that read or merge rows. Only durable rows leave this member. */
-final class PeerRequestHandler {
-
-    private final RingContext ctx;
-    private final RowMerger merger;
-    private final RowScrubber scrubber;
-    private final GracefulShutdown shutdown;
-
-    PeerRequestHandler(
-            RingContext ctx, RowMerger merger, RowScrubber scrubber, GracefulShutdown shutdown) {
-        this.ctx = ctx;
-        this.merger = merger;
-        this.scrubber = scrubber;
-        this.shutdown = shutdown;
-    }
+record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**
      * Merges a peer's row. A joining replica acknowledges it toward W only if it is an extra
@@ -39,7 +26,7 @@ final class PeerRequestHandler {
      */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;
-        RowMerger.Result result = merger.merge(onMerge.key(), onMerge.row(), DotSet.NONE);
+        RowMerger.Result result = ctx.merger.merge(onMerge.key(), onMerge.row(), DotSet.NONE);
         if (result == RowMerger.Result.TOO_LARGE || !countsTowardW()) return;
         var merged = new RingMessage.Merged(onMerge.id());
         ctx.buffer.whenDurable(() -> ctx.send(from, merged));
@@ -55,8 +42,9 @@ final class PeerRequestHandler {
     }
 
     void onFetch(NodeId from, RingMessage.Fetch onFetch) {
-        if (ctx.is(ReplicaCondition.SERVING) && (!shutdown.isBegun() || from.equals(ctx.self))) {
-            shutdown.onResponseSent(from);
+        if (ctx.is(ReplicaCondition.SERVING)
+                && (!ctx.shutdown.isBegun() || from.equals(ctx.self))) {
+            ctx.shutdown.onResponseSent(from);
             DotSet lost = clock().lost(onFetch.requiredDots());
             ctx.send(from, new RingMessage.Fetched(onFetch.id(), page(onFetch.span()), lost));
         } else {

@@ -1,12 +1,12 @@
 package io.quorate.core.dynamo;
 
-import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingRequest.RepairMode;
 import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.ScanRange;
 
@@ -40,12 +40,16 @@ final class ReadCoordinator {
         this.replicator = replicator;
     }
 
-    void get(Bytes key, RingRequest.RepairMode repair, CallContext callContext) {
-        new Read(ScanRange.of(key), repair, callContext, merged -> merged.completeGet(key)).begin();
+    void get(RingRequest.Get get, CallContext callContext) {
+        var span = ScanRange.of(get.key());
+        new Read(span, get.repair(), callContext, merged -> merged.completeGet(get.key())).begin();
     }
 
-    void range(ScanRange span, RingRequest.RepairMode repair, CallContext callContext) {
-        new Read(span, repair, callContext, merged -> merged.completeRange(span.rowsMax())).begin();
+    void range(RingRequest.Range range, CallContext callContext) {
+        int rowsMax = range.limit() == 0 ? Integer.MAX_VALUE : range.limit();
+        var span = new ScanRange(range.from(), range.to(), rowsMax);
+        new Read(span, range.repair(), callContext, merged -> merged.completeRange(rowsMax))
+                .begin();
     }
 
     void onFetched(NodeId from, RingMessage.Fetched response) {
@@ -66,7 +70,7 @@ final class ReadCoordinator {
 
     private final class Read {
         private final RingMessage.Fetch fetch;
-        private final RingRequest.RepairMode repair;
+        private final RepairMode repair;
         private final CallContext callContext;
         private final Consumer<ReadRepairer> then;
         private final SortedMap<NodeId, RowPage> pages = new TreeMap<>();
@@ -81,12 +85,11 @@ final class ReadCoordinator {
 
         Read(
                 ScanRange span,
-                RingRequest.RepairMode repair,
+                RepairMode repair,
                 CallContext callContext,
                 Consumer<ReadRepairer> then) {
-            this.fetch =
-                    new RingMessage.Fetch(
-                            ctx.nextId(), span, callContext.session().requiredForRead());
+            DotSet required = callContext.session().requiredForRead();
+            this.fetch = new RingMessage.Fetch(ctx.nextId(), span, required);
             this.repair = repair;
             this.callContext = callContext;
             this.then = then;

@@ -10,7 +10,8 @@ import io.quorate.core.dynamo.api.PageBudget;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
-import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingRequest.QuorumMode;
+import io.quorate.core.dynamo.api.RingRequest.RepairMode;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RowPage;
@@ -46,7 +47,7 @@ final class ReadRepairer {
     ReadRepairer(
             RingContext ctx,
             RowReplicator replicator,
-            RingRequest.RepairMode repair,
+            RepairMode repair,
             CallContext callContext,
             SortedMap<NodeId, RowPage> pages,
             DotSet lost) {
@@ -57,10 +58,10 @@ final class ReadRepairer {
         this.lost = lost;
         int copies = ctx.ring().settings().copies();
         boolean confirms =
-                repair == RingRequest.RepairMode.CONFIRMED
+                repair == RepairMode.CONFIRMED
                         && callContext.quorum() >= RingSettings.majority(copies);
         this.copiesNeeded = confirms ? copies - callContext.quorum() + 1 : 0;
-        this.isForBackup = repair == RingRequest.RepairMode.BACKGROUND_FOR_BACKUP;
+        this.isForBackup = repair == RepairMode.BACKGROUND_FOR_BACKUP;
         for (RowPage page : pages.values())
             seen = seen.with(isForBackup ? page.seen() : page.seen().base());
     }
@@ -139,11 +140,8 @@ final class ReadRepairer {
             return;
         }
         pending++;
-        var goal =
-                new RowReplicator.Goal(
-                        copiesNeeded,
-                        RingRequest.QuorumMode.REPLICAS,
-                        callContext.nanosLeft(ctx.timers));
+        long timeoutNanos = callContext.nanosLeft(ctx.timers);
+        var goal = new RowReplicator.Goal(copiesNeeded, QuorumMode.REPLICAS, timeoutNanos);
         replicator.repair(key, merged, have, goal, this::onRepaired);
     }
 

@@ -42,29 +42,14 @@ final class RecentIncrements {
         }
     }
 
-    /** The part of a counter share that survives a delete. */
-    static final class Rest {
-        private final BigInteger sum;
-        private final Optional<Increment> first;
-
-        private Rest(BigInteger sum, Optional<Increment> first) {
-            this.sum = sum;
-            this.first = first;
-        }
-
-        /** The sum of the surviving increments; empty if there are none. */
-        Optional<BigInteger> sum() {
-            return first.map(_ -> sum);
-        }
-
-        /**
-         * Records that this remainder was written as the replica's share, so a delete that has seen
-         * fewer increments cannot bring the removed ones back.
-         */
-        void written() {
-            first.ifPresent(its -> its.isBase = true);
-        }
-    }
+    /**
+     * The part of this replica's subtotal of a counter that survives a delete.
+     *
+     * @param sum of the surviving increments; empty if there are none
+     * @param whenWritten to run once the sum is stored, so that a delete that has seen fewer
+     *     increments cannot bring the removed ones back
+     */
+    record Rest(Optional<BigInteger> sum, Runnable whenWritten) {}
 
     private final ArrayDeque<Increment> increments = new ArrayDeque<>();
     private DotSet forgotten = DotSet.NONE;
@@ -101,10 +86,10 @@ final class RecentIncrements {
             // If the delete saw the latest increment, the share is only an earlier delete's
             // remainder.
             if (seen.covers(each.dot))
-                return rest.or(() -> Optional.of(new Rest(BigInteger.ZERO, Optional.empty())));
+                return Optional.of(rest.orElse(new Rest(Optional.empty(), () -> {})));
             if (each.isBase || !ofIncarnation.covers(each.dot)) return Optional.empty();
             sum = sum.add(BigInteger.valueOf(each.amount));
-            rest = Optional.of(new Rest(sum, Optional.of(each)));
+            rest = Optional.of(new Rest(Optional.of(sum), () -> each.isBase = true));
         }
         return rest.filter(_ -> seen.covers(forgotten));
     }

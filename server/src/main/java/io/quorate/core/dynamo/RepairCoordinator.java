@@ -20,12 +20,10 @@ final class RepairCoordinator {
     private static final int REPAIR_BYTES = 256 << 10;
 
     private final RingContext ctx;
-    private final ClockExchange clockExchange;
     private final List<Repair> repairs = new ArrayList<>();
 
-    RepairCoordinator(RingContext ctx, ClockExchange clockExchange) {
+    RepairCoordinator(RingContext ctx) {
         this.ctx = ctx;
-        this.clockExchange = clockExchange;
     }
 
     void begin(CallContext callContext) {
@@ -58,8 +56,8 @@ final class RepairCoordinator {
 
         private void ask() {
             retryTimer.set(RingContext.RESEND_NANOS, this::ask);
-            ctx.peerSelector.others(ctx.ring().replicas()).forEach(clockExchange::sendCompare);
-            onReport(ctx.self, clockExchange.ownReport(ctx.self));
+            ctx.peerSelector.others(ctx.ring().replicas()).forEach(ctx.clockExchange::sendCompare);
+            onReport(ctx.self, ctx.clockExchange.ownReport(ctx.self));
         }
 
         void onReport(NodeId from, ClockReport report) {
@@ -81,12 +79,9 @@ final class RepairCoordinator {
 
         /** Whether another replica has seen the same writes but has a different digest. */
         private boolean differs(NodeId replica) {
-            ClockReport its = reports.get(replica);
+            ClockReport own = reports.get(replica);
             return reports.values().stream()
-                    .anyMatch(
-                            other ->
-                                    other.seen().equals(its.seen())
-                                            && other.digest() != its.digest());
+                    .anyMatch(it -> it.seen().equals(own.seen()) && it.digest() != own.digest());
         }
 
         private void end(RingReply.Compared result) {

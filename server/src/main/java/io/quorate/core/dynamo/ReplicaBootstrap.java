@@ -6,6 +6,7 @@ import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingMetadata.DataState;
 import io.quorate.core.dynamo.api.RingStatus;
 
 import java.util.List;
@@ -21,8 +22,6 @@ import java.util.TreeSet;
 final class ReplicaBootstrap {
 
     private final RingContext ctx;
-    private final RowMerger merger;
-    private final ClockExchange clockExchange;
 
     /** The peers with which a full sync has completed since the last data loss. */
     private final Set<NodeId> syncedPeers = new TreeSet<>();
@@ -33,10 +32,8 @@ final class ReplicaBootstrap {
     private Optional<FullSync> fullSync = Optional.empty();
     private boolean hasSyncedWithCompletePeer;
 
-    ReplicaBootstrap(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
+    ReplicaBootstrap(RingContext ctx) {
         this.ctx = ctx;
-        this.merger = merger;
-        this.clockExchange = clockExchange;
     }
 
     boolean isSyncing() {
@@ -51,14 +48,13 @@ final class ReplicaBootstrap {
     /** Stops serving, because acknowledged writes may be gone. */
     void onDataLoss(String evidence) {
         RingMetadata metadata = ctx.buffer.metadata();
-        boolean isCorrupt = metadata.dataState() instanceof RingMetadata.DataState.Corrupt;
-        ctx.buffer.change(
-                isCorrupt ? metadata : metadata.with(new RingMetadata.DataState.Incomplete()));
+        boolean isCorrupt = metadata.dataState() instanceof DataState.Corrupt;
+        ctx.buffer.change(isCorrupt ? metadata : metadata.with(new DataState.Incomplete()));
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
         restart();
         ctx.count(RingStatus.Count.LOSSES);
         ctx.log("serves nothing until it has merged the other replicas, because " + evidence);
-        clockExchange.exchangeSoon();
+        ctx.clockExchange.exchangeSoon();
     }
 
     /**
@@ -73,12 +69,12 @@ final class ReplicaBootstrap {
 
     void onReport(NodeId from, ClockReport its) {
         if (!ctx.is(ReplicaCondition.SERVING) || !ctx.peers().contains(from)) return;
-        ClockReport own = clockExchange.ownReport(from);
+        ClockReport own = ctx.clockExchange.ownReport(from);
         if (!own.seen().covers(its.reportedByReceiver())) {
             onDataLoss(from + " knows of writes that this disk once had");
         } else if (own.isSteady()
                 && its.digest() != own.digest()
-                && clockExchange.allReport(
+                && ctx.clockExchange.allReport(
                         ctx.peers(), each -> each.isSteady() && each.seen().equals(own.seen()))) {
             differing.add(from);
         }
@@ -89,30 +85,16 @@ final class ReplicaBootstrap {
         fullSync.filter(current -> !needsFullSync(current.peer())).ifPresent(FullSync::giveUp);
         if (isSyncing() || !ctx.acceptsRows()) return;
         if (isJoining() && syncedPeers.containsAll(ctx.peers())) {
-            ctx.buffer.change(
-                    ctx.buffer.metadata().with(new RingMetadata.DataState.Joined(ctx.seat())));
+            ctx.buffer.change(ctx.buffer.metadata().with(new DataState.Joined(ctx.seat())));
             ctx.log("has merged the other replicas, and serves");
         }
-        fullSync =
-                ctx.peers().stream()
-                        .filter(
-                                peer ->
-                                        needsFullSync(peer)
-                                                && clockExchange.reportOf(peer).isPresent())
-                        .findFirst()
-                        .map(this::fullSync);
-    }
-
-    private FullSync fullSync(NodeId peer) {
-        boolean isComplete = clockExchange.allReport(List.of(peer), ClockReport::isComplete);
-        return new FullSync(
-                ctx,
-                merger,
-                peer,
-                end -> {
-                    hasSyncedWithCompletePeer |= isComplete && end == FullSync.End.COMPLETE;
-                    onSyncEnded(peer, end);
-                });
+        for (NodeId peer : ctx.peers()) {
+            Optional<ClockReport> report = ctx.clockExchange.reportOf(peer);
+            if (report.isEmpty() || !needsFullSync(peer)) continue;
+            fullSync =
+                    Optional.of(new FullSync(ctx, peer, end -> onEnded(peer, report.get(), end)));
+            return;
+        }
     }
 
     private boolean isJoining() {
@@ -124,18 +106,21 @@ final class ReplicaBootstrap {
         if (isJoining()) return !syncedPeers.contains(peer);
         DotSet seen = ctx.buffer.clock().seen();
         return differing.contains(peer)
-                || !clockExchange.allReport(List.of(peer), its -> seen.covers(its.unlisted()));
+                || !ctx.clockExchange.allReport(List.of(peer), its -> seen.covers(its.unlisted()));
     }
 
     void onPage(RingMessage.FullSyncResponse response) {
         fullSync.ifPresent(current -> current.onPage(response));
     }
 
-    private void onSyncEnded(NodeId peer, FullSync.End end) {
+    private void onEnded(NodeId peer, ClockReport atStart, FullSync.End end) {
         fullSync = Optional.empty();
         differing.remove(peer);
-        if (end == FullSync.End.COMPLETE) syncedPeers.add(peer);
-        clockExchange.dropReport(peer);
+        if (end == FullSync.End.COMPLETE) {
+            syncedPeers.add(peer);
+            hasSyncedWithCompletePeer |= atStart.isComplete();
+        }
+        ctx.clockExchange.dropReport(peer);
         ctx.timers.defer(this::reconcile);
     }
 }

@@ -10,8 +10,8 @@ import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingRequest.Write;
 import io.quorate.core.dynamo.api.RingSession;
-import io.quorate.core.dynamo.api.ScanRange;
 
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Validates client requests, and dispatches them to the read and write paths. */
-final class RequestDispatcher {
+record RequestDispatcher(
+        RingContext ctx,
+        ReadCoordinator reads,
+        WriteForwarder forwarder,
+        RepairCoordinator repairs) {
 
     static final long TIMEOUT_NANOS_MAX = 5_000_000_000L;
     private static final long TIMEOUT_NANOS = 1_000_000_000;
@@ -33,67 +37,35 @@ final class RequestDispatcher {
     /** The largest value that members accept before {@link ClusterVersion#WITH_HIGHER_LIMITS}. */
     private static final int OLD_VALUE_BYTES_MAX = 1 << 20;
 
-    private final RingContext ctx;
-    private final ReadCoordinator readCoordinator;
-    private final WriteForwarder forwarder;
-    private final RepairCoordinator repairs;
-
-    RequestDispatcher(
-            RingContext ctx,
-            ReadCoordinator readCoordinator,
-            WriteForwarder forwarder,
-            RepairCoordinator repairs) {
-        this.repairs = repairs;
-        this.ctx = ctx;
-        this.readCoordinator = readCoordinator;
-        this.forwarder = forwarder;
-    }
-
     void handle(RingRequest call, Consumer<RingReply> callback) {
         RingSettings settings = ctx.ring().settings();
-        int quorum =
-                call.options()
-                        .quorum()
-                        .orElse(call instanceof RingRequest.Write ? settings.w() : settings.r());
-        Optional<String> whyInvalid = whyInvalid(call, quorum);
-        if (whyInvalid.isPresent()) {
-            callback.accept(RingRefusals.invalid(whyInvalid.get()));
-            return;
-        }
-        Optional<String> whyUnsupported =
-                call instanceof RingRequest.Write write
-                        ? whyUnsupported(write.mutation())
-                        : Optional.empty();
-        if (whyUnsupported.isPresent()) {
-            callback.accept(RingRefusals.unsupported(whyUnsupported.get()));
-            return;
-        }
-        long requested = call.options().timeoutNanos();
-        long timeout = requested == 0 ? TIMEOUT_NANOS : Math.clamp(requested, 0, TIMEOUT_NANOS_MAX);
-        long left = call instanceof RingRequest.Write ? ctx.nanosLeftOf(timeout) : timeout;
         RingRequest.Options options = call.options();
+        int quorum = options.quorum().orElse(call instanceof Write ? settings.w() : settings.r());
+        Optional<RingReply> refusal = whyInvalid(call, quorum).map(RingRefusals::invalid);
+        if (refusal.isEmpty() && call instanceof Write write)
+            refusal = whyUnsupported(write.mutation()).map(RingRefusals::unsupported);
+        if (refusal.isPresent()) {
+            callback.accept(refusal.get());
+            return;
+        }
+        long requested = options.timeoutNanos();
+        long timeout = requested == 0 ? TIMEOUT_NANOS : Math.clamp(requested, 0, TIMEOUT_NANOS_MAX);
+        long left = call instanceof Write ? ctx.nanosLeftOf(timeout) : timeout;
+        Consumer<RingReply> then =
+                reply -> {
+                    if (RingRefusals.ALTERED.equals(reply)) handle(call, callback);
+                    else callback.accept(reply);
+                };
+        long deadline = ctx.timers.nowNanos() + left;
         var callContext =
                 new CallContext(
-                        quorum,
-                        ctx.timers.nowNanos() + left,
-                        options.session(),
-                        options.sessionWaitNanos(),
-                        reply -> {
-                            if (RingRefusals.ALTERED.equals(reply)) handle(call, callback);
-                            else callback.accept(reply);
-                        });
+                        quorum, deadline, options.session(), options.sessionWaitNanos(), then);
         switch (call) {
-            case RingRequest.Get get -> readCoordinator.get(get.key(), get.repair(), callContext);
-            case RingRequest.Range range -> {
-                int rowsMax = range.limit() == 0 ? Integer.MAX_VALUE : range.limit();
-                readCoordinator.range(
-                        new ScanRange(range.from(), range.to(), rowsMax),
-                        range.repair(),
-                        callContext);
-            }
-            case RingRequest.Write write -> {
+            case RingRequest.Get get -> reads.get(get, callContext);
+            case RingRequest.Range range -> reads.range(range, callContext);
+            case Write write -> {
                 if (left == 0) callContext.complete(RingRefusals.EXPIRED);
-                else if (!write.context().isEmpty()) write(write, write.context(), callContext);
+                else if (!write.context().isEmpty()) writeWithContext(write, callContext);
                 else if (write.mutation() instanceof Mutation.Put
                         || write.mutation() instanceof Mutation.Add)
                     forwarder.begin(write, Row.NONE, callContext);
@@ -106,13 +78,13 @@ final class RequestDispatcher {
     private Optional<String> whyInvalid(RingRequest call, int quorum) {
         int copies = ctx.ring().settings().copies();
         if (quorum < 1 || quorum > copies) {
-            String name = call instanceof RingRequest.Write ? "w" : "r";
+            String name = call instanceof Write ? "w" : "r";
             return Optional.of(name + " must be 1 to " + copies + ", not " + quorum);
         }
         if (call instanceof RingRequest.Range range && range.limit() < 0) {
             return Optional.of("the limit is negative");
         }
-        if (call instanceof RingRequest.Write write
+        if (call instanceof Write write
                 && !write.context().isEmpty()
                 && !(write.mutation() instanceof Mutation.Put
                         || write.mutation() instanceof Mutation.Delete))
@@ -146,25 +118,18 @@ final class RequestDispatcher {
         if (mutation instanceof Mutation.Put put
                 && put.value().size() > OLD_VALUE_BYTES_MAX
                 && !ctx.hasVersion(ClusterVersion.WITH_HIGHER_LIMITS))
-            return Optional.of(
-                    needsVersion("a value of more than 1 MiB", ClusterVersion.WITH_HIGHER_LIMITS));
-        return mutation.isPlain() || ctx.hasTypes()
-                ? Optional.empty()
-                : Optional.of(
-                        needsVersion(
-                                "a time to live in a quorum keyspace",
-                                ClusterVersion.WITH_RING_TYPES));
+            return needsVersion("a value of more than 1 MiB", ClusterVersion.WITH_HIGHER_LIMITS);
+        if (mutation.isPlain() || ctx.hasTypes()) return Optional.empty();
+        return needsVersion("a time to live in a quorum keyspace", ClusterVersion.WITH_RING_TYPES);
     }
 
-    private static String needsVersion(String what, int version) {
-        return what
-                + " needs cluster version "
-                + version
-                + ", which comes when all members are upgraded and connected";
+    private static Optional<String> needsVersion(String what, int version) {
+        String when = ", which comes when all members are upgraded and connected";
+        return Optional.of(what + " needs cluster version " + version + when);
     }
 
-    private void write(RingRequest.Write write, Bytes signedContext, CallContext callContext) {
-        Optional<DotSet> context = ctx.signer.verify(write.key(), signedContext);
+    private void writeWithContext(Write write, CallContext callContext) {
+        Optional<DotSet> context = ctx.signer.verify(write.key(), write.context());
         if (context.isPresent())
             forwarder.begin(write, new Row(List.of(), context.get()), callContext);
         else
@@ -176,15 +141,13 @@ final class RequestDispatcher {
      * Reads from a quorum before writing. The coordinator alone may lack a value, and would then
      * delete nothing; or it may have missed a counter's delete, and would add to the old count.
      */
-    private void readAndWrite(RingRequest.Write write, CallContext callContext) {
+    private void readAndWrite(Write write, CallContext callContext) {
         Consumer<RingReply> then =
                 reply -> {
-                    if (reply instanceof RingReply.Found found)
-                        forwarder.begin(
-                                write,
-                                found.items().getFirst().row().filter(staying(write.mutation())),
-                                callContext);
-                    else callContext.complete(reply);
+                    if (reply instanceof RingReply.Found found) {
+                        Row read = found.items().getFirst().row();
+                        forwarder.begin(write, read.filter(staying(write.mutation())), callContext);
+                    } else callContext.complete(reply);
                 };
         handle(write.read(ctx.ring().settings()), then);
     }

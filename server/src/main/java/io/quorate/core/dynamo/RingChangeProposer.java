@@ -23,13 +23,11 @@ final class RingChangeProposer {
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
-    private final ClockExchange clockExchange;
     private final ReplicaBootstrap bootstrap;
     private SyncBarrier barrier = new SyncBarrier();
 
-    RingChangeProposer(RingContext ctx, ClockExchange clockExchange, ReplicaBootstrap bootstrap) {
+    RingChangeProposer(RingContext ctx, ReplicaBootstrap bootstrap) {
         this.ctx = ctx;
-        this.clockExchange = clockExchange;
         this.bootstrap = bootstrap;
     }
 
@@ -58,12 +56,8 @@ final class RingChangeProposer {
      */
     List<NodeId> newcomers() {
         Ring ring = ctx.ring();
-        List<NodeId> added =
-                ring.after(
-                                new RingChange.Advance(ring.version()),
-                                ctx.peerSelector.members(),
-                                Zones.NONE)
-                        .replicas();
+        var step = new RingChange.Advance(ring.version());
+        List<NodeId> added = ring.after(step, ctx.peerSelector.members(), Zones.NONE).replicas();
         added.removeAll(ring.holders());
         return added;
     }
@@ -73,23 +67,21 @@ final class RingChangeProposer {
      * are all from this ring version, so they include every write made under earlier versions.
      */
     private boolean mayAdvance() {
-        if (!ctx.isRingDurable() || !clockExchange.allReport(ctx.peers(), _ -> true)) return false;
+        ClockExchange exchange = ctx.clockExchange;
+        if (!ctx.isRingDurable() || !exchange.allReport(ctx.peers(), _ -> true)) return false;
         Map<NodeId, ClockReport> reports = new TreeMap<>();
-        reports.put(ctx.self, clockExchange.ownReport(ctx.self));
-        ctx.peers().forEach(peer -> reports.put(peer, clockExchange.reportOf(peer).orElseThrow()));
+        reports.put(ctx.self, exchange.ownReport(ctx.self));
+        ctx.peers().forEach(peer -> reports.put(peer, exchange.reportOf(peer).orElseThrow()));
         return barrier.behind(reports).isEmpty()
-                && newcomers().stream()
-                        .allMatch(
-                                member ->
-                                        clockExchange.reportOf(member).isPresent()
-                                                && clockExchange.missedTicks(member) == 0);
+                && exchange.allReport(newcomers(), _ -> true)
+                && newcomers().stream().allMatch(member -> exchange.missedTicks(member) == 0);
     }
 
     private boolean hasHandedOffRows(NodeId leaver) {
         DotSet seen = ctx.buffer.durable().clock().seen();
         return ctx.is(ReplicaCondition.SERVING)
                 && ctx.ring().joining().isEmpty()
-                && clockExchange.allReport(List.of(leaver), its -> seen.covers(its.seen()));
+                && ctx.clockExchange.allReport(List.of(leaver), its -> seen.covers(its.seen()));
     }
 
     /**
@@ -100,7 +92,7 @@ final class RingChangeProposer {
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)
                 && bootstrap.hasData()
-                && clockExchange.missedTicks(leaver) >= MISSED_TICKS_MAX;
+                && ctx.clockExchange.missedTicks(leaver) >= MISSED_TICKS_MAX;
     }
 
     private void propose(RingChange change) {

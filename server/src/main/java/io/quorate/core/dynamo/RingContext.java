@@ -7,7 +7,6 @@ import io.quorate.core.causal.ContextSigner;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.clock.ClockReading;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.dynamo.api.ClusterUpdate;
 import io.quorate.core.dynamo.api.Quota;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingEffect;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The state, timers and pending effects that all parts of one member's ring machine share. */
@@ -45,20 +45,26 @@ final class RingContext {
     final WriteBuffer buffer;
     final PeerSelector peerSelector;
     final ContextSigner signer;
+    final RowMerger merger;
+    final DotAllocator dotAllocator;
+    final GracefulShutdown shutdown;
+    final ClockExchange clockExchange;
+    final Map<RingStatus.Count, Long> counts = new EnumMap<>(RingStatus.Count.class);
+
+    // The node's latest reports: the keyspace's quota, the cluster version, and free disk space.
+    Quota quota = Quota.NONE;
+    int clusterVersion = ClusterVersion.WITH_GROUPS;
+    boolean hasSpace = true;
 
     private final List<RingEffect> effects = new ArrayList<>();
-    private final Map<RingStatus.Count, Long> counts = new EnumMap<>(RingStatus.Count.class);
     private final Timers.Timer nextTick = timers.timer();
-    private final Consumer<RingEnvelope> toSelf;
+    private final BiConsumer<NodeId, RingEnvelope> receive;
     private final Runnable tick;
     private final BudgetShare requestMemory;
     private long lastId;
     private long reservedBytes;
     private ClockReading time = ClockReading.unchecked(0);
     private long waitedNanos;
-    private Quota quota = Quota.NONE;
-    private int clusterVersion = ClusterVersion.WITH_GROUPS;
-    private boolean hasSpace = true;
 
     RingContext(
             NodeId self,
@@ -67,17 +73,20 @@ final class RingContext {
             RingLimits limits,
             RingMemory memory,
             long seed,
-            Consumer<RingEnvelope> toSelf,
+            BiConsumer<NodeId, RingEnvelope> receive,
             Runnable tick) {
         this.self = self;
         this.limits = limits;
         this.stored = stored;
-        this.buffer =
-                new WriteBuffer(metadata, stored, limits, memory.unsynced(), timers, effects::add);
+        this.buffer = new WriteBuffer(this, metadata, memory.unsynced());
         this.peerSelector = new PeerSelector(self);
         this.signer = new ContextSigner(metadata.ring());
+        this.merger = new RowMerger(this);
+        this.dotAllocator = new DotAllocator(this);
+        this.shutdown = new GracefulShutdown(this);
+        this.clockExchange = new ClockExchange(this);
         this.lastId = seed >>> 2;
-        this.toSelf = toSelf;
+        this.receive = receive;
         this.tick = tick;
         this.requestMemory = memory.requests();
     }
@@ -138,16 +147,7 @@ final class RingContext {
         return isReplica && !buffer.isCongested() && hasSpaceForDeletes();
     }
 
-    boolean hasSpace() {
-        return hasSpace;
-    }
-
-    void update(RingInput.JournalSpace space) {
-        hasSpace = space.hasSpace();
-        scheduleTick();
-    }
-
-    void update(RingInput.TurnBegins turn) {
+    void beginTurn(RingInput.TurnBegins turn) {
         time = turn.time();
         waitedNanos = turn.waitedNanos();
     }
@@ -158,10 +158,6 @@ final class RingContext {
      */
     long nanosLeftOf(long timeoutNanos) {
         return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;
-    }
-
-    void update(ClusterUpdate.VersionChanged version) {
-        clusterVersion = version.clusterVersion();
     }
 
     /**
@@ -181,14 +177,6 @@ final class RingContext {
         return hasVersion(ClusterVersion.WITH_RING_TYPES)
                 || ring().isAltered()
                 || ring().settings().conflict().isDataType();
-    }
-
-    void update(ClusterUpdate.QuotaChanged changed) {
-        quota = changed.quota();
-    }
-
-    Quota quota() {
-        return quota;
     }
 
     /** The write quorum to use: the requested one, or the keyspace's default for 0. */
@@ -236,7 +224,7 @@ final class RingContext {
     /** Sends to any member, including this one. */
     void send(NodeId to, RingMessage message) {
         var envelope = new RingEnvelope(ring().version(), message);
-        if (to.equals(self)) timers.defer(() -> toSelf.accept(envelope));
+        if (to.equals(self)) timers.defer(() -> receive.accept(self, envelope));
         else emit(new RingEffect.Send(to, envelope));
     }
 
@@ -256,9 +244,5 @@ final class RingContext {
 
     void count(RingStatus.Count what) {
         counts.merge(what, 1L, Long::sum);
-    }
-
-    Map<RingStatus.Count, Long> counts() {
-        return counts;
     }
 }

@@ -39,8 +39,6 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     private final WriteCoordinator writeCoordinator;
     private final RowReplicator replicator;
     private final PeerRequestHandler peerRequests;
-    private final GracefulShutdown shutdown;
-    private final ClockExchange clockExchange;
     private final DeltaSync deltaSync;
     private final ReplicaBootstrap bootstrap;
     private final RowScrubber scrubber;
@@ -66,41 +64,23 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             long seed) {
         ctx =
                 new RingContext(
-                        self,
-                        metadata,
-                        rows,
-                        limits,
-                        memory,
-                        seed,
-                        envelope -> receive(self, envelope),
-                        this::tick);
-        var merger = new RowMerger(ctx);
-        var dotAllocator = new DotAllocator(ctx);
-        shutdown = new GracefulShutdown(ctx);
-        clockExchange = new ClockExchange(ctx);
+                        self, metadata, rows, limits, memory, seed, this::receive, this::tick);
         replicator = new RowReplicator(ctx);
         readCoordinator = new ReadCoordinator(ctx, replicator);
         forwarder = new WriteForwarder(ctx);
-        repairs = new RepairCoordinator(ctx, clockExchange);
+        repairs = new RepairCoordinator(ctx);
         dispatcher = new RequestDispatcher(ctx, readCoordinator, forwarder, repairs);
-        writeCoordinator =
-                new WriteCoordinator(
-                        ctx,
-                        new LocalWriter(ctx, merger, dotAllocator),
-                        dotAllocator,
-                        replicator,
-                        clockExchange,
-                        shutdown);
-        deltaSync = new DeltaSync(ctx, merger, clockExchange);
-        bootstrap = new ReplicaBootstrap(ctx, merger, clockExchange);
-        scrubber = new RowScrubber(ctx, merger, bootstrap, clockExchange);
-        peerRequests = new PeerRequestHandler(ctx, merger, scrubber, shutdown);
-        gapCloser = new ClockGapCloser(ctx, merger, clockExchange, dotAllocator);
-        pruner = new TombstonePruner(ctx, merger, clockExchange);
-        changeProposer = new RingChangeProposer(ctx, clockExchange, bootstrap);
+        writeCoordinator = new WriteCoordinator(ctx, replicator);
+        deltaSync = new DeltaSync(ctx);
+        bootstrap = new ReplicaBootstrap(ctx);
+        scrubber = new RowScrubber(ctx, bootstrap);
+        peerRequests = new PeerRequestHandler(ctx, scrubber);
+        gapCloser = new ClockGapCloser(ctx);
+        pruner = new TombstonePruner(ctx);
+        changeProposer = new RingChangeProposer(ctx, bootstrap);
         hintedHandoff = new HintedHandoff(ctx);
-        hintReplay = new HintReplay(ctx, merger, deltaSync);
-        sweeper = new ExpirySweeper(ctx, merger, writeCoordinator);
+        hintReplay = new HintReplay(ctx, deltaSync);
+        sweeper = new ExpirySweeper(ctx, writeCoordinator);
         ctx.timers.defer(ctx::scheduleTick);
     }
 
@@ -123,22 +103,25 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
 
     private void handle(RingInput input) {
         switch (input) {
-            case RingInput.TurnBegins turn -> ctx.update(turn);
+            case RingInput.TurnBegins turn -> ctx.beginTurn(turn);
             case RingInput.ClientRequest(long ticket, RingRequest call) ->
                     dispatcher.handle(
                             call, reply -> ctx.emit(new RingEffect.Respond(ticket, reply)));
             case RingInput.Received(NodeId from, RingEnvelope envelope) -> receive(from, envelope);
             case RingInput.ClusterChanged(ClusterUpdate update) -> onClusterUpdate(update);
-            case RingInput.PeerConnected() -> clockExchange.exchangeSoon();
+            case RingInput.PeerConnected() -> ctx.clockExchange.exchangeSoon();
             case RingInput.PeerSuspected(NodeId peer) -> ctx.peerSelector.suspect(peer);
             case RingInput.Persisted() -> {
                 ctx.buffer.onDurable();
                 ctx.scheduleTick();
                 writeCoordinator.onClockAdvanced();
             }
-            case RingInput.JournalSpace space -> ctx.update(space);
+            case RingInput.JournalSpace(boolean hasSpace) -> {
+                ctx.hasSpace = hasSpace;
+                ctx.scheduleTick();
+            }
             case RingInput.DiskStall disk -> writeCoordinator.onDiskStall(disk);
-            case RingInput.Drain() -> shutdown.begin();
+            case RingInput.Drain() -> ctx.shutdown.begin();
             case RingInput.JournalHole() -> bootstrap.onDataLoss("its journal has lost entries");
             case RingInput.TurnEnds() -> {
                 ctx.timers.runDue(this::run);
@@ -150,8 +133,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     private void onClusterUpdate(ClusterUpdate update) {
         switch (update) {
             case ClusterUpdate.RingChanged(Ring ring) -> adopt(ring);
-            case ClusterUpdate.VersionChanged version -> ctx.update(version);
-            case ClusterUpdate.QuotaChanged quota -> ctx.update(quota);
+            case ClusterUpdate.VersionChanged(int version) -> ctx.clusterVersion = version;
+            case ClusterUpdate.QuotaChanged changed -> ctx.quota = changed.quota();
             case ClusterUpdate.DownChanged(List<NodeId> down) -> ctx.peerSelector.setDown(down);
             case ClusterUpdate.MembersChanged(List<NodeId> members) -> {
                 ctx.peerSelector.setMembers(members);
@@ -165,7 +148,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         Ring before = ctx.ring();
         ctx.buffer.change(ctx.buffer.metadata().withNewRing(ring, ctx.self));
         ctx.log("the ring is at " + ring);
-        clockExchange.onRingChanged();
+        ctx.clockExchange.onRingChanged();
         changeProposer.onRingChanged();
         if (!ring.seatOf(ctx.self).equals(before.seatOf(ctx.self))) bootstrap.restart();
         if (!ring.settings().equals(before.settings())) readCoordinator.onSettingsChanged();
@@ -221,10 +204,11 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             }
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
-                ctx.send(from, new RingMessage.Compared(clockExchange.ownReport(from)));
+                ctx.send(from, new RingMessage.Compared(ctx.clockExchange.ownReport(from)));
                 // A member outside the ring sends its clock report only when it coordinates a
                 // repair, so compare clocks with the peers soon.
-                if (report.condition() == ReplicaCondition.OUTSIDE) clockExchange.exchangeSoon();
+                if (report.condition() == ReplicaCondition.OUTSIDE)
+                    ctx.clockExchange.exchangeSoon();
             }
             case RingMessage.Compared(ClockReport report) -> {
                 onReport(from, report);
@@ -233,7 +217,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Pull(DotSet wanted) -> peerRequests.onPull(from, wanted);
             case RingMessage.Missing missing -> deltaSync.onMissing(from, missing);
             case RingMessage.FullSyncRequest request -> {
-                clockExchange.onPeerJoining(from);
+                ctx.clockExchange.onPeerJoining(from);
                 peerRequests.onFullSync(from, request);
             }
             case RingMessage.FullSyncResponse response -> bootstrap.onPage(response);
@@ -247,7 +231,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     }
 
     private void onReport(NodeId from, ClockReport report) {
-        clockExchange.onReport(from, report);
+        ctx.clockExchange.onReport(from, report);
         bootstrap.onReport(from, report);
         bootstrap.reconcile();
         deltaSync.pullIfBehind();
@@ -263,7 +247,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         pruner.tick();
         hintedHandoff.tick();
         dropRowsOfFormerSeat();
-        clockExchange.tick(
+        ctx.clockExchange.tick(
                 Stream.concat(gapCloser.witnesses().stream(), changeProposer.newcomers().stream())
                         .toList());
         sweeper.tick();
@@ -276,7 +260,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
 
     /** Whether a graceful shutdown still has to wait for this ring. */
     public boolean isDraining() {
-        return shutdown.isInProgress();
+        return ctx.shutdown.isInProgress();
     }
 
     public Ring ring() {
@@ -285,6 +269,6 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
 
     public RingStatus status() {
         return RingStatus.of(
-                ctx.buffer.durable(), ctx.condition(), clockExchange.status(), ctx.counts());
+                ctx.buffer.durable(), ctx.condition(), ctx.clockExchange.status(), ctx.counts);
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.RowTotals;
 import io.quorate.core.dynamo.api.StoreEdit;
 
@@ -37,9 +38,42 @@ final class RowMerger {
         TOO_LARGE
     }
 
+    /** Recomputes the row totals in key order, allowing for concurrent changes. */
+    static final class Recount {
+
+        private Bytes position = Bytes.EMPTY;
+        private RowTotals totals = RowTotals.NONE;
+        private boolean hasStrays;
+
+        /** The first key that is not counted yet. */
+        Bytes position() {
+            return position;
+        }
+
+        RowTotals totals() {
+            return totals;
+        }
+
+        /**
+         * Whether a merge has stored a dot that the clock lacks (a stray) since the count began.
+         */
+        boolean hasStrays() {
+            return hasStrays;
+        }
+
+        void add(RowPage page) {
+            page.rows().forEach((key, row) -> totals = totals.plus(RowTotals.of(key, row)));
+            position = page.next().orElse(Bytes.EMPTY);
+        }
+
+        void onRowChanged(Bytes key, RowTotals difference) {
+            if (key.compareTo(position) < 0) totals = totals.plus(difference);
+        }
+    }
+
     private final RingContext ctx;
     private final WriteBuffer buffer;
-    private TotalsRecount recount = new TotalsRecount();
+    private Recount recount = new Recount();
     private DotSet fullSyncClock = DotSet.NONE;
     private Bytes fullSyncPosition = Bytes.EMPTY;
     private Consumer<Expiry> expiries = _ -> {};
@@ -59,8 +93,8 @@ final class RowMerger {
     /**
      * Starts a recount of the row totals that tracks concurrent changes, replacing any earlier one.
      */
-    TotalsRecount recount() {
-        recount = new TotalsRecount();
+    Recount recount() {
+        recount = new Recount();
         return recount;
     }
 
@@ -124,7 +158,7 @@ final class RowMerger {
         DotSet strays = filled.dots().without(clock.seen());
         if (!strays.isEmpty()) {
             clock = clock.withStrays(clock.strays().with(strays.gapless()));
-            recount.markStray();
+            recount.hasStrays = true;
         }
         Row after = filled.strip(clock.seen().base());
         if (newDots.isEmpty() && after.equals(before)) return Result.UNCHANGED;

@@ -7,13 +7,12 @@ import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.ReplicaCondition;
-import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingMetadata.DataState;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.RowStore;
 import io.quorate.core.dynamo.api.StoreEdit;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,13 +44,11 @@ final class RowScrubber {
 
     private final RingContext ctx;
     private final WriteBuffer buffer;
-    private final RowMerger merger;
     private final ReplicaBootstrap bootstrap;
-    private final ClockExchange clockExchange;
     private final Timers.Timer next;
     private final Timers.Timer fresh;
     private final Map<NodeId, Runnable> waiting = new TreeMap<>();
-    private Optional<TotalsRecount> recount = Optional.empty();
+    private Optional<RowMerger.Recount> recount = Optional.empty();
 
     /**
      * Whether this scrub also adds strays (stored dots that the clock lacks) to the clock, because
@@ -59,16 +56,10 @@ final class RowScrubber {
      */
     private boolean adopts;
 
-    RowScrubber(
-            RingContext ctx,
-            RowMerger merger,
-            ReplicaBootstrap bootstrap,
-            ClockExchange clockExchange) {
+    RowScrubber(RingContext ctx, ReplicaBootstrap bootstrap) {
         this.ctx = ctx;
         this.buffer = ctx.buffer;
-        this.merger = merger;
         this.bootstrap = bootstrap;
-        this.clockExchange = clockExchange;
         this.next = ctx.timers.timer();
         this.fresh = ctx.timers.timer();
     }
@@ -106,7 +97,7 @@ final class RowScrubber {
     }
 
     private boolean isCorrupt() {
-        return buffer.metadata().dataState() instanceof RingMetadata.DataState.Corrupt;
+        return buffer.metadata().dataState() instanceof DataState.Corrupt;
     }
 
     private boolean hasOrphans() {
@@ -116,12 +107,12 @@ final class RowScrubber {
                 && ctx.is(ReplicaCondition.SERVING)
                 && !bootstrap.isSyncing()
                 && clock.seen().runCount() < ADOPTED_RUNS_MAX
-                && clockExchange.allReport(ctx.peers(), its -> !its.seen().intersects(strays));
+                && ctx.clockExchange.allReport(ctx.peers(), its -> !its.seen().intersects(strays));
     }
 
     void onCorruption(String evidence) {
         if (isCorrupt()) return;
-        buffer.change(buffer.metadata().with(new RingMetadata.DataState.Corrupt()));
+        buffer.change(buffer.metadata().with(new DataState.Corrupt()));
         bootstrap.onDataLoss(evidence);
         begin();
     }
@@ -131,17 +122,17 @@ final class RowScrubber {
      * or to learn from.
      */
     private void begin() {
-        if (isCorrupt() && !ctx.peers().isEmpty()) merger.setClock(buffer.clock().reset());
+        if (isCorrupt() && !ctx.peers().isEmpty()) ctx.merger.setClock(buffer.clock().reset());
         fresh.cancel();
         adopts = hasOrphans();
-        recount = Optional.of(merger.recount());
+        recount = Optional.of(ctx.merger.recount());
         next.set(RingContext.PAUSE_NANOS, this::step);
     }
 
     private void step() {
         next.set(RingContext.PAUSE_NANOS, this::step);
         if ((adopts || isCorrupt()) && !ctx.acceptsEdits()) return;
-        TotalsRecount count = recount.orElseThrow();
+        RowMerger.Recount count = recount.orElseThrow();
         try {
             RowPage page = buffer.page(count.position(), Optional.empty());
             if (adopts) page.rows().forEach(this::adopt);
@@ -152,10 +143,7 @@ final class RowScrubber {
                 next.set(RingContext.PAUSE_NANOS + NANOS_PER_BYTE * page.bytes(), this::step);
         } catch (RowStore.CorruptRowException corrupt) {
             onCorruption(corrupt.getMessage());
-            buffer.change(
-                    buffer.metadata(),
-                    List.of(new StoreEdit.DropRow(corrupt.key())),
-                    corrupt.key().size());
+            buffer.edit(new StoreEdit.DropRow(corrupt.key()), corrupt.key().size());
             next.cancel();
             buffer.whenDurable(this::step);
         }
@@ -166,23 +154,22 @@ final class RowScrubber {
         if (seen.covers(row.dots())) return;
         boolean isBelowLimit = seen.runCount() < ADOPTED_RUNS_MAX;
         adopts &=
-                isBelowLimit && merger.merge(key, Row.NONE, row.dots()) == RowMerger.Result.CHANGED;
+                isBelowLimit
+                        && ctx.merger.merge(key, Row.NONE, row.dots()) == RowMerger.Result.CHANGED;
     }
 
-    private void end(TotalsRecount count) {
+    private void end(RowMerger.Recount count) {
         ctx.count(RingStatus.Count.SCRUBS);
         if (isCorrupt()) {
             // Clear the cache, or the repair would skip rows that are cached but lost on disk.
             ctx.stored.clearCache();
-            buffer.change(
-                    buffer.metadata()
-                            .with(count.totals())
-                            .with(new RingMetadata.DataState.Incomplete()));
+            buffer.change(buffer.metadata().with(count.totals()).with(new DataState.Incomplete()));
         } else if (!count.totals().equals(buffer.metadata().totals())) {
             onCorruption("its rows do not add up to their digest");
             return;
         }
-        if (adopts && !count.hasStrays()) merger.setClock(buffer.clock().withStrays(DotSet.NONE));
+        if (adopts && !count.hasStrays())
+            ctx.merger.setClock(buffer.clock().withStrays(DotSet.NONE));
         recount = Optional.empty();
         next.set(PERIOD_NANOS, this::begin);
         fresh.set(FRESH_NANOS, () -> {});

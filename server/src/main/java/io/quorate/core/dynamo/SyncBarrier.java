@@ -7,6 +7,7 @@ import io.quorate.core.dynamo.api.ClockReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Detects when every replica has all writes that any replica had at one point in time. */
 final class SyncBarrier {
@@ -23,13 +24,9 @@ final class SyncBarrier {
     List<NodeId> behind(Map<NodeId, ClockReport> reports) {
         if (writes.isEmpty() && reports.values().stream().allMatch(ClockReport::isSteady))
             writes = reports.values().stream().map(ClockReport::seen).reduce(DotSet::with);
-        return reports.keySet().stream()
-                .filter(
-                        replica ->
-                                !reports.get(replica).isSteady()
-                                        || !reports.get(replica)
-                                                .seen()
-                                                .covers(writes.orElse(DotSet.NONE)))
-                .toList();
+        var behind = new TreeMap<>(reports);
+        DotSet awaited = writes.orElse(DotSet.NONE);
+        behind.values().removeIf(report -> report.isSteady() && report.seen().covers(awaited));
+        return behind.keySet().stream().toList();
     }
 }

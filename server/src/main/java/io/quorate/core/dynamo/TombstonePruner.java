@@ -3,7 +3,6 @@ package io.quorate.core.dynamo;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
-import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingMetadata;
 
@@ -15,17 +14,13 @@ import io.quorate.core.dynamo.api.RingMetadata;
 final class TombstonePruner {
 
     private final RingContext ctx;
-    private final RowMerger merger;
-    private final ClockExchange clockExchange;
     private final Timers.Timer sweepTimer;
 
     /** The deletes that the latest sweep set out to drop. */
     private DotSet swept = DotSet.NONE;
 
-    TombstonePruner(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
+    TombstonePruner(RingContext ctx) {
         this.ctx = ctx;
-        this.merger = merger;
-        this.clockExchange = clockExchange;
         this.sweepTimer = ctx.timers.timer();
     }
 
@@ -35,16 +30,10 @@ final class TombstonePruner {
         boolean isFull = durable.backlog().changesBytes() > ctx.limits.changesBytesMax();
         DotSet unneeded = durable.clock().seen();
         if (!isFull) {
-            for (NodeId peer : ctx.peerSelector.others(ctx.ring().replicas())) {
-                unneeded =
-                        unneeded.intersect(
-                                clockExchange
-                                        .reportOf(peer)
-                                        .map(ClockReport::seen)
-                                        .orElse(DotSet.NONE));
-            }
+            for (NodeId peer : ctx.peerSelector.others(ctx.ring().replicas()))
+                unneeded = unneeded.intersect(ctx.clockExchange.seenBy(peer));
         }
-        merger.setClock(ctx.buffer.clock().withPruned(unneeded));
+        ctx.merger.setClock(ctx.buffer.clock().withPruned(unneeded));
         DotSet deletes = unneededDeletes(durable.clock());
         if (sweepTimer.isSet() || swept.equals(deletes)) return;
         swept = deletes;
@@ -60,13 +49,8 @@ final class TombstonePruner {
         DotSet deletes = clock.pruned();
         if (!LastWriterWins.appliesTo(ctx.ring())) return deletes;
         for (NodeId peer : ctx.peers()) {
-            DotSet its =
-                    clockExchange
-                            .reportOf(peer)
-                            .map(ClockReport::seen)
-                            .filter(clock.seen()::covers)
-                            .orElse(DotSet.NONE);
-            deletes = deletes.intersect(its);
+            DotSet its = ctx.clockExchange.seenBy(peer);
+            deletes = clock.seen().covers(its) ? deletes.intersect(its) : DotSet.NONE;
         }
         return deletes;
     }
@@ -86,7 +70,7 @@ final class TombstonePruner {
                 ctx.stored.tombstones(from),
                 key -> {
                     scheduleSweep(key.successor());
-                    merger.sweep(key, swept.intersect(ctx.buffer.clock().pruned()));
+                    ctx.merger.sweep(key, swept.intersect(ctx.buffer.clock().pruned()));
                 });
     }
 }

@@ -5,10 +5,8 @@ import io.quorate.core.Bytes;
 import io.quorate.core.causal.Row;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingEffect;
-import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.RowPage;
-import io.quorate.core.dynamo.api.RowStore;
 import io.quorate.core.dynamo.api.ScanRange;
 import io.quorate.core.dynamo.api.StoreEdit;
 
@@ -20,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * The write buffer: the state including edits that are not fsynced yet. Later writes build on it.
@@ -41,11 +38,8 @@ final class WriteBuffer {
 
     private record UnsyncedRow(Row row, Batch batch) {}
 
-    private final RowStore stored;
-    private final RingLimits limits;
+    private final RingContext ctx;
     private final BudgetShare memory;
-    private final Timers timers;
-    private final Consumer<RingEffect> effects;
     private final Map<Bytes, UnsyncedRow> rows = new LinkedHashMap<>();
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
     private boolean isLastOpen;
@@ -53,19 +47,10 @@ final class WriteBuffer {
     private long unsyncedBytes;
     private RingMetadata durable;
 
-    WriteBuffer(
-            RingMetadata onDurable,
-            RowStore stored,
-            RingLimits limits,
-            BudgetShare memory,
-            Timers timers,
-            Consumer<RingEffect> effects) {
-        this.durable = onDurable;
-        this.stored = stored;
-        this.limits = limits;
+    WriteBuffer(RingContext ctx, RingMetadata durable, BudgetShare memory) {
+        this.ctx = ctx;
+        this.durable = durable;
         this.memory = memory;
-        this.timers = timers;
-        this.effects = effects;
     }
 
     /** The metadata of the stored rows. */
@@ -84,16 +69,20 @@ final class WriteBuffer {
     /** A key's row, including edits that are not on disk yet. */
     Row row(Bytes key) {
         UnsyncedRow unsynced = rows.get(key);
-        return unsynced == null ? stored.row(key) : unsynced.row;
+        return unsynced == null ? ctx.stored.row(key) : unsynced.row;
     }
 
     /** The first page of rows in a key range, including edits that are not on disk yet. */
     RowPage page(Bytes from, Optional<Bytes> to) {
-        RowPage page = stored.page(ScanRange.between(from, to), clock().seen());
+        RowPage page = ctx.stored.page(ScanRange.between(from, to), clock().seen());
         ScanRange reached = ScanRange.between(from, page.next().or(() -> to));
         SortedMap<Bytes, Row> all = new TreeMap<>(page.rows());
         rows.keySet().stream().filter(reached::contains).forEach(key -> all.put(key, row(key)));
         return new RowPage(all, page.next(), page.seen());
+    }
+
+    void edit(StoreEdit edit, long bytes) {
+        change(metadata(), List.of(edit), bytes);
     }
 
     void change(RingMetadata next) {
@@ -105,7 +94,7 @@ final class WriteBuffer {
      * size.
      */
     void change(RingMetadata next, List<StoreEdit> edits, long bytes) {
-        if (isLastOpen && batches.getLast().bytes + bytes > limits.pageBytes()) submitBatch();
+        if (isLastOpen && batches.getLast().bytes + bytes > ctx.limits.pageBytes()) submitBatch();
         if (!isLastOpen) batches.add(new Batch());
         isLastOpen = true;
         Batch batch = batches.getLast();
@@ -121,7 +110,7 @@ final class WriteBuffer {
     /** Runs an action when all edits so far are durable and applied to the store. */
     void whenDurable(Runnable action) {
         if (batches.isEmpty()) {
-            timers.defer(action);
+            ctx.timers.defer(action);
         } else {
             batches.getLast().callbacks.add(action);
             addBytes(OVERHEAD_BYTES);
@@ -149,7 +138,7 @@ final class WriteBuffer {
 
     /** Submits the open batch of edits to the write-ahead log. */
     void submitBatch() {
-        if (isLastOpen) effects.accept(new RingEffect.Persist(batches.getLast().edits, metadata()));
+        if (isLastOpen) ctx.emit(new RingEffect.Persist(batches.getLast().edits, metadata()));
         isLastOpen = false;
     }
 
@@ -162,6 +151,6 @@ final class WriteBuffer {
             if (edit instanceof StoreEdit.SetRow set)
                 rows.remove(set.key(), new UnsyncedRow(set.after(), batch));
         }
-        batch.callbacks.forEach(timers::defer);
+        batch.callbacks.forEach(ctx.timers::defer);
     }
 }

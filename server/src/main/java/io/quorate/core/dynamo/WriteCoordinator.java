@@ -10,6 +10,7 @@ import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingInput;
 import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingMessage.Coordinate;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
@@ -42,20 +43,17 @@ final class WriteCoordinator {
 
     private record UnsyncedWrite(
             long number,
-            RingMessage.Coordinate write,
+            Coordinate write,
             LocalWriter.Written written,
             CallContext callContext,
             Timers.Timer slowDisk) {}
 
     private record WaitingWrite(
-            RingMessage.Coordinate write, CallContext callContext, Timers.Timer sessionTimer) {}
+            Coordinate write, CallContext callContext, Timers.Timer sessionTimer) {}
 
     private final RingContext ctx;
     private final LocalWriter localWriter;
-    private final DotAllocator dotAllocator;
     private final RowReplicator replicator;
-    private final ClockExchange clockExchange;
-    private final GracefulShutdown shutdown;
     private final List<WaitingWrite> waiting = new ArrayList<>();
 
     /** The writes that have a dot and are not sent yet, oldest first. */
@@ -64,45 +62,28 @@ final class WriteCoordinator {
     private long writes;
     private boolean isDiskStalled;
 
-    WriteCoordinator(
-            RingContext ctx,
-            LocalWriter localWriter,
-            DotAllocator dotAllocator,
-            RowReplicator replicator,
-            ClockExchange clockExchange,
-            GracefulShutdown shutdown) {
+    WriteCoordinator(RingContext ctx, RowReplicator replicator) {
         this.ctx = ctx;
-        this.localWriter = localWriter;
-        this.dotAllocator = dotAllocator;
+        this.localWriter = new LocalWriter(ctx);
         this.replicator = replicator;
-        this.clockExchange = clockExchange;
-        this.shutdown = shutdown;
     }
 
     void onDiskStall(RingInput.DiskStall disk) {
         isDiskStalled = disk.isStalled();
     }
 
-    void onCoordinate(NodeId from, RingMessage.Coordinate write) {
+    void onCoordinate(NodeId from, Coordinate write) {
         long timeout = Math.min(write.timeoutNanos(), RequestDispatcher.TIMEOUT_NANOS_MAX);
         long left = from.equals(ctx.self) ? timeout : ctx.nanosLeftOf(timeout);
         Consumer<RingReply> callback =
                 reply -> {
-                    shutdown.onWriteEnded();
-                    if (reply instanceof RingReply.Done) shutdown.onResponseSent(from);
-                    ctx.send(
-                            from,
-                            new RingMessage.Coordinated(write.id(), (RingReply.WriteReply) reply));
+                    ctx.shutdown.onWriteEnded();
+                    if (reply instanceof RingReply.Done) ctx.shutdown.onResponseSent(from);
+                    var outcome = (RingReply.WriteReply) reply;
+                    ctx.send(from, new RingMessage.Coordinated(write.id(), outcome));
                 };
-        shutdown.onWriteStarted();
-        admit(
-                write,
-                new CallContext(
-                        ctx.w(write.w()),
-                        ctx.timers.nowNanos() + left,
-                        write.session(),
-                        write.sessionWaitNanos(),
-                        callback));
+        ctx.shutdown.onWriteStarted();
+        admit(write, left, callback);
     }
 
     /**
@@ -112,8 +93,8 @@ final class WriteCoordinator {
      */
     void expire(Bytes key, Runnable refused) {
         long timeout = RequestDispatcher.TIMEOUT_NANOS_MAX;
-        admit(
-                new RingMessage.Coordinate(
+        var write =
+                new Coordinate(
                         0,
                         key,
                         new Mutation.Expire(),
@@ -123,18 +104,21 @@ final class WriteCoordinator {
                         timeout,
                         RingSession.NONE,
                         0,
-                        false),
-                new CallContext(
-                        1,
-                        ctx.timers.nowNanos() + timeout,
-                        RingSession.NONE,
-                        0,
-                        reply -> {
-                            if (reply instanceof RingReply.Refused) refused.run();
-                        }));
+                        false);
+        Consumer<RingReply> callback =
+                reply -> {
+                    if (reply instanceof RingReply.Refused) refused.run();
+                };
+        admit(write, timeout, callback);
     }
 
-    private void admit(RingMessage.Coordinate write, CallContext callContext) {
+    private void admit(Coordinate write, long timeoutNanos, Consumer<RingReply> then) {
+        long deadline = ctx.timers.nowNanos() + timeoutNanos;
+        int w = ctx.w(write.w());
+        admit(write, new CallContext(w, deadline, write.session(), write.sessionWaitNanos(), then));
+    }
+
+    private void admit(Coordinate write, CallContext callContext) {
         Optional<RingReply.Refused> whyRefuse = whyRefuse(write);
         if (whyRefuse.isPresent()) callContext.complete(whyRefuse.get());
         else if (callContext.nanosLeft(ctx.timers) == 0) callContext.complete(RingRefusals.EXPIRED);
@@ -142,11 +126,11 @@ final class WriteCoordinator {
         else write(write, callContext);
     }
 
-    private Optional<RingReply.Refused> whyRefuse(RingMessage.Coordinate write) {
-        if (!ctx.is(ReplicaCondition.SERVING) || shutdown.isBegun())
+    private Optional<RingReply.Refused> whyRefuse(Coordinate write) {
+        if (!ctx.is(ReplicaCondition.SERVING) || ctx.shutdown.isBegun())
             return Optional.of(RingRefusals.NOT_SERVING);
         if (isDiskStalled) return Optional.of(RingRefusals.DISK_STALLED);
-        if (write.mutation().isDelete() ? !ctx.hasSpaceForDeletes() : !ctx.hasSpace())
+        if (write.mutation().isDelete() ? !ctx.hasSpaceForDeletes() : !ctx.hasSpace)
             return Optional.of(RingRefusals.NO_SPACE);
         if (ctx.buffer.isCongested() || ctx.isOverMemoryLimit())
             return Optional.of(RingRefusals.OVERLOADED);
@@ -159,7 +143,7 @@ final class WriteCoordinator {
         return isLost ? Optional.of(RingRefusals.LOST) : Optional.empty();
     }
 
-    private boolean isBehind(RingMessage.Coordinate write) {
+    private boolean isBehind(Coordinate write) {
         return !ctx.buffer.clock().seen().covers(write.session().requiredForWrite());
     }
 
@@ -172,7 +156,7 @@ final class WriteCoordinator {
                     release(one);
                     one.callContext.complete(RingRefusals.BEHIND);
                 });
-        clockExchange.exchangeSoon();
+        ctx.clockExchange.exchangeSoon();
     }
 
     private void release(WaitingWrite one) {
@@ -190,30 +174,27 @@ final class WriteCoordinator {
         }
     }
 
-    private void write(RingMessage.Coordinate write, CallContext callContext) {
+    private void write(Coordinate write, CallContext callContext) {
         switch (localWriter.apply(write)) {
             case LocalWriter.Rejected(RingReply.Refused why) -> callContext.complete(why);
-            case LocalWriter.Written written ->
-                    awaitDisk(
-                            new UnsyncedWrite(
-                                    ++writes, write, written, callContext, ctx.timers.timer()));
+            case LocalWriter.Written written -> {
+                Timers.Timer slowDisk = ctx.timers.timer();
+                awaitDisk(new UnsyncedWrite(++writes, write, written, callContext, slowDisk));
+            }
         }
     }
 
     private void awaitDisk(UnsyncedWrite one) {
         unsynced.add(one);
         ctx.buffer.whenDurable(() -> replicateUpTo(one, List.of(ctx.self)));
-        one.slowDisk.set(
-                Math.clamp(
-                        one.callContext.nanosLeft(ctx.timers) / 2,
-                        DISK_WAIT_NANOS_MIN,
-                        DISK_WAIT_NANOS_MAX),
-                () -> replicateUnsynced(one));
+        long halfLeft = one.callContext.nanosLeft(ctx.timers) / 2;
+        long waitNanos = Math.clamp(halfLeft, DISK_WAIT_NANOS_MIN, DISK_WAIT_NANOS_MAX);
+        one.slowDisk.set(waitNanos, () -> replicateUnsynced(one));
     }
 
     private void replicateUnsynced(UnsyncedWrite one) {
-        if (dotAllocator.isUniqueAfterCrash(unsynced.element().written.dot())
-                && dotAllocator.isUniqueAfterCrash(one.written.dot())) {
+        if (ctx.dotAllocator.isUniqueAfterCrash(unsynced.element().written.dot())
+                && ctx.dotAllocator.isUniqueAfterCrash(one.written.dot())) {
             replicateUpTo(one, List.of());
         } else if (one.callContext.nanosLeft(ctx.timers) > 0) {
             one.slowDisk.set(DISK_WAIT_NANOS_MIN, () -> replicateUnsynced(one));
@@ -225,35 +206,20 @@ final class WriteCoordinator {
      * causal context covers the earlier writes too.
      */
     private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
-
         while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
             UnsyncedWrite one = unsynced.remove();
             one.slowDisk.cancel();
-            replicate(one.write, one.written, one.callContext, have);
+            long timeoutNanos = one.callContext.nanosLeft(ctx.timers);
+            var goal = new RowReplicator.Goal(one.write.w(), one.write.quorumMode(), timeoutNanos);
+            Consumer<RowReplicator.Copies> then =
+                    copies -> one.callContext.complete(reply(one.write, one.written, copies));
+            replicator.write(
+                    one.write.key(), one.written.row(), one.written.dot(), have, goal, then);
         }
     }
 
-    private void replicate(
-            RingMessage.Coordinate write,
-            LocalWriter.Written written,
-            CallContext callContext,
-            List<NodeId> have) {
-        var goal =
-                new RowReplicator.Goal(
-                        write.w(), write.quorumMode(), callContext.nanosLeft(ctx.timers));
-        replicator.write(
-                write.key(),
-                written.row(),
-                written.dot(),
-                have,
-                goal,
-                copies -> callContext.complete(reply(write, written, copies)));
-    }
-
     private RingReply reply(
-            RingMessage.Coordinate write,
-            LocalWriter.Written written,
-            RowReplicator.Copies copies) {
+            Coordinate write, LocalWriter.Written written, RowReplicator.Copies copies) {
         var receipt =
                 new RingReply.Receipt(
                         written.dot(),
@@ -265,16 +231,12 @@ final class WriteCoordinator {
         if (copies.areEnough())
             return new RingReply.Done(
                     receipt, sessionAfter(write.session(), written.dot()), written.sum());
+        int took = copies.replicas().size();
         String why =
-                "only "
-                        + copies.replicas().size()
-                        + " of "
-                        + ctx.w(write.w())
-                        + " replicas took the write in time";
+                "only " + took + " of " + ctx.w(write.w()) + " replicas took the write in time";
         // Omit the receipt if no replica has the write on disk: the receipt's causal context would
         // make readers wait for a write that may be lost.
-        return new RingReply.Unknown(
-                why, Optional.of(receipt).filter(_ -> !copies.replicas().isEmpty()));
+        return new RingReply.Unknown(why, took == 0 ? Optional.empty() : Optional.of(receipt));
     }
 
     /**

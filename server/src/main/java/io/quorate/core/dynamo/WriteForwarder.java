@@ -9,7 +9,7 @@ import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
-import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingRequest.Write;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.ScanRange;
 
@@ -54,7 +54,7 @@ final class WriteForwarder {
      *
      * @param observed the write's causal context, and the siblings in it that must survive
      */
-    void begin(RingRequest.Write write, Row observed, CallContext callContext) {
+    void begin(Write write, Row observed, CallContext callContext) {
         List<NodeId> replicas = ctx.peerSelector.alive(ctx.ring().replicas());
         boolean deletesCounter =
                 write.mutation() instanceof Mutation.Delete
@@ -69,12 +69,9 @@ final class WriteForwarder {
                         repeatAt(replicas, write, observed, done, callContext);
                     else callContext.complete(reply);
                 };
-        new Attempt(
-                        write,
-                        observed,
-                        replicas,
-                        callContext.with(callContext.deadlineNanos(), callContext.session(), then))
-                .next();
+        CallContext step =
+                callContext.with(callContext.deadlineNanos(), callContext.session(), then);
+        new Attempt(write, observed, replicas, step).next();
     }
 
     /**
@@ -84,7 +81,7 @@ final class WriteForwarder {
      */
     private void repeatAt(
             List<NodeId> others,
-            RingRequest.Write delete,
+            Write delete,
             Row observed,
             RingReply.Done done,
             CallContext callContext) {
@@ -98,19 +95,11 @@ final class WriteForwarder {
                 reply -> {
                     RingSession session =
                             reply instanceof RingReply.Done too ? too.session() : done.session();
-                    repeatAt(
-                            others,
-                            delete,
-                            observed,
-                            new RingReply.Done(done.receipt(), session, done.sum()),
-                            callContext);
+                    var soFar = new RingReply.Done(done.receipt(), session, done.sum());
+                    repeatAt(others, delete, observed, soFar, callContext);
                 };
-        new Attempt(
-                        delete,
-                        observed,
-                        next,
-                        callContext.with(ctx.timers.nowNanos() + nanos, done.session(), then))
-                .next();
+        CallContext step = callContext.with(ctx.timers.nowNanos() + nanos, done.session(), then);
+        new Attempt(delete, observed, next, step).next();
     }
 
     /** Handles a replica's read response. Returns whether that read was a probe. */
@@ -159,7 +148,7 @@ final class WriteForwarder {
     }
 
     private final class Attempt {
-        private final RingRequest.Write write;
+        private final Write write;
         private final Row observed;
         private final CallContext callContext;
         private final List<NodeId> candidates;
@@ -172,11 +161,7 @@ final class WriteForwarder {
          * @param candidates the replicas to try. The attempt removes each from this list as it
          *     tries it
          */
-        Attempt(
-                RingRequest.Write write,
-                Row observed,
-                List<NodeId> candidates,
-                CallContext callContext) {
+        Attempt(Write write, Row observed, List<NodeId> candidates, CallContext callContext) {
             this.candidates = candidates;
             this.write = write;
             this.observed = observed;

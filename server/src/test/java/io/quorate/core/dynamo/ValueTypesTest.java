@@ -107,7 +107,7 @@ class ValueTypesTest {
 
     @Test
     void aRecountFollowsOnlyTheChangesBehindIt() {
-        var recount = new TotalsRecount();
+        var recount = new RowMerger.Recount();
         recount.add(new RowPage(new TreeMap<>(), Optional.of(key("m")), DotSet.NONE));
         var one = new RowTotals(1, 0, 0, 0, 0);
         recount.onRowChanged(key("a"), one);

@@ -10,8 +10,7 @@ public record Expiry(long millis, Bytes key) implements Comparable<Expiry> {
 
     @Override
     public int compareTo(Expiry other) {
-        return millis == other.millis
-                ? key.compareTo(other.key)
-                : Long.compare(millis, other.millis);
+        int byTime = Long.compare(millis, other.millis);
+        return byTime != 0 ? byTime : key.compareTo(other.key);
     }
 }

@@ -19,10 +19,8 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
      */
     public Optional<RingEnvelope> refusal() {
         if (!(message instanceof RingMessage.Coordinate write)) return Optional.empty();
-        return Optional.of(
-                new RingEnvelope(
-                        version,
-                        new RingMessage.Coordinated(write.id(), RingRefusals.NOT_SERVING)));
+        var refusal = new RingMessage.Coordinated(write.id(), RingRefusals.NOT_SERVING);
+        return Optional.of(new RingEnvelope(version, refusal));
     }
 
     /** An upper bound on the encoded size, which links use to fill their frames. */

@@ -83,15 +83,11 @@ public sealed interface RingRequest {
                             && options.quorum().isEmpty()
                             && quorumMode == QuorumMode.REPLICAS
                             && (w >= settings.r() || settings.conflict().isDataType());
-            var quorum =
-                    isDefault
-                            ? OptionalInt.empty()
-                            : OptionalInt.of(r.orElse(Math.clamp(w, 1, settings.r())));
-            return new Get(
-                    key,
-                    RepairMode.BACKGROUND,
-                    new Options(
-                            quorum, options.timeoutNanos(), session, options.sessionWaitNanos()));
+            int replicas = r.orElse(Math.clamp(w, 1, settings.r()));
+            OptionalInt quorum = isDefault ? OptionalInt.empty() : OptionalInt.of(replicas);
+            var ofRead =
+                    new Options(quorum, options.timeoutNanos, session, options.sessionWaitNanos);
+            return new Get(key, RepairMode.BACKGROUND, ofRead);
         }
     }
 
