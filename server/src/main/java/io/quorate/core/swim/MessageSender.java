@@ -62,9 +62,8 @@ final class MessageSender {
         updateOf(to).filter(MemberUpdate::isAccusation).ifPresent(updates::add);
         if (!to.equals(probe.target())) updateOf(probe.target()).ifPresent(updates::add);
         gossip.addTo(updates, probeOrder.members());
-        effects.accept(
-                new SwimEffect.Send(
-                        new SwimMessage(own.member(), to, kind, probe, updates), transport));
+        var message = new SwimMessage(own.member(), to, kind, probe, updates);
+        effects.accept(new SwimEffect.Send(message, transport));
     }
 
     private Optional<MemberUpdate> updateOf(NodeId member) {

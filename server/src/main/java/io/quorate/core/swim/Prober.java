@@ -31,7 +31,6 @@ final class Prober {
 
     private final SwimTiming timing;
     private final ProbeOrder probeOrder;
-    private final LocalHealth health;
     private final MessageSender sender;
     private final Suspicions suspicions;
     private final List<NodeId> silentRelays = new ArrayList<>();
@@ -39,25 +38,15 @@ final class Prober {
     private OptionalLong halfwayNanos = OptionalLong.empty();
     private OptionalLong endNanos = OptionalLong.empty();
 
-    Prober(
-            SwimTiming timing,
-            ProbeOrder probeOrder,
-            LocalHealth health,
-            MessageSender sender,
-            Suspicions suspicions) {
+    Prober(SwimTiming timing, ProbeOrder probeOrder, MessageSender sender, Suspicions suspicions) {
         this.timing = timing;
         this.probeOrder = probeOrder;
-        this.health = health;
         this.sender = sender;
         this.suspicions = suspicions;
     }
 
     /** Begins a protocol period, and discards any pending probe. */
-    void begin(long nowNanos) {
-        begin(nowNanos, List.of());
-    }
-
-    private void begin(long nowNanos, List<NodeId> activePeers) {
+    void begin(long nowNanos, List<NodeId> activePeers) {
         close();
         endNanos = OptionalLong.empty();
         Optional<MemberState> next = probeOrder.next();
@@ -72,7 +61,7 @@ final class Prober {
      */
     private void skip(long nowNanos, MemberState target) {
         target.probesSkipped++;
-        endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos()));
+        endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos));
     }
 
     /** Whether to probe a member. If all is healthy, its heartbeats suffice as proof of life. */
@@ -83,20 +72,20 @@ final class Prober {
         return !isWell
                 || !activePeers.contains(target.id)
                 || target.probesSkipped == PROBES_SKIPPED_MAX
-                || health.score() > 0
+                || timing.healthScore() > 0
                 || suspicions.hasSuspects();
     }
 
     private void probe(long nowNanos, MemberState target) {
         target.probesSkipped = 0;
         pending = Optional.of(new PendingProbe(sender.ping(target), target, target.update));
-        halfwayNanos = OptionalLong.of(nowNanos + health.timeoutNanos() / 2);
-        endNanos = OptionalLong.of(nowNanos + health.timeoutNanos());
+        halfwayNanos = OptionalLong.of(nowNanos + timing.probeTimeoutNanos() / 2);
+        endNanos = OptionalLong.of(nowNanos + timing.probeTimeoutNanos());
     }
 
     void acknowledged(Probe probe) {
         if (!isPending(probe)) return;
-        health.improve();
+        timing.improveHealth();
         close();
     }
 
@@ -140,7 +129,7 @@ final class Prober {
         MemberState target = missed.target();
         boolean isNew = nowNanos - target.addedNanos < timing.graceNanos();
         if (isNew && target.liveness == MemberLiveness.UNKNOWN) return;
-        if (!silentRelays.isEmpty()) health.worsen();
+        if (!silentRelays.isEmpty()) timing.worsenHealth();
         suspicions.receive(nowNanos, target, missed.update().accusedBy(missed.probe().prober()));
     }
 

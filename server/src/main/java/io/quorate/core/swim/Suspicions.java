@@ -2,7 +2,6 @@ package io.quorate.core.swim;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
-import io.quorate.core.Timed;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.function.Consumer;
  * responds to this one is never declared dead on gossip alone, such as the old accusations that
  * cross a partition when it heals.
  */
-final class Suspicions implements Timed {
+final class Suspicions {
 
     private static final class Suspicion {
         private final MemberState suspect;
@@ -31,7 +30,6 @@ final class Suspicions implements Timed {
 
     private final SwimTiming timing;
     private final ProbeOrder probeOrder;
-    private final LocalHealth health;
     private final GossipQueue gossip;
     private final MessageSender sender;
     private final Consumer<SwimEffect> effects;
@@ -40,13 +38,11 @@ final class Suspicions implements Timed {
     Suspicions(
             SwimTiming timing,
             ProbeOrder probeOrder,
-            LocalHealth health,
             GossipQueue gossip,
             MessageSender sender,
             Consumer<SwimEffect> effects) {
         this.timing = timing;
         this.probeOrder = probeOrder;
-        this.health = health;
         this.gossip = gossip;
         this.sender = sender;
         this.effects = effects;
@@ -84,8 +80,7 @@ final class Suspicions implements Timed {
         byMember.values().forEach(each -> each.finalPingNanos = OptionalLong.empty());
     }
 
-    @Override
-    public void tick(long nowNanos) {
+    void tick(long nowNanos) {
         for (Suspicion suspicion : List.copyOf(byMember.values())) {
             if (nowNanos - dueNanos(suspicion) < 0) continue;
             MemberState suspect = suspicion.suspect;
@@ -102,15 +97,14 @@ final class Suspicions implements Timed {
 
     private long dueNanos(Suspicion suspicion) {
         if (suspicion.finalPingNanos.isPresent()) {
-            return suspicion.finalPingNanos.getAsLong() + health.timeoutNanos();
+            return suspicion.finalPingNanos.getAsLong() + timing.probeTimeoutNanos();
         }
         int accusers = suspicion.suspect.update.accusers().size();
         long end = suspicion.sinceNanos + timing.suspicionNanos(accusers, probeOrder.members());
-        return end - timing.periodNanos();
+        return end - timing.periodNanos;
     }
 
-    @Override
-    public void arm(Alarm alarm) {
+    void arm(Alarm alarm) {
         for (Suspicion suspicion : byMember.values()) alarm.at(dueNanos(suspicion));
     }
 

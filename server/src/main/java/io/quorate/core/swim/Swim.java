@@ -7,6 +7,7 @@ import io.quorate.core.swim.SwimMessage.Kind;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -20,7 +21,6 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
     private final NodeId self;
     private final SwimTiming timing;
     private final ProbeOrder probeOrder;
-    private final LocalHealth health;
     private final MessageSender sender;
     private final Suspicions suspicions;
     private final Prober prober;
@@ -38,10 +38,9 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         this.self = self;
         this.timing = new SwimTiming(periodNanos);
         this.probeOrder = new ProbeOrder(random);
-        this.health = new LocalHealth(timing);
         this.sender = new MessageSender(self, probeOrder, gossip, effects::add);
-        this.suspicions = new Suspicions(timing, probeOrder, health, gossip, sender, effects::add);
-        this.prober = new Prober(timing, probeOrder, health, sender, suspicions);
+        this.suspicions = new Suspicions(timing, probeOrder, gossip, sender, effects::add);
+        this.prober = new Prober(timing, probeOrder, sender, suspicions);
     }
 
     @Override
@@ -51,7 +50,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         switch (input) {
             case SwimInput.Peers(List<NodeId> peers) -> {
                 probeOrder.setMembers(nowNanos, peers).forEach(suspicions::remove);
-                prober.begin(nowNanos);
+                prober.begin(nowNanos, List.of());
             }
             case SwimInput.Linked(NodeId peer) -> probeOrder.find(peer).ifPresent(sender::ping);
             case SwimInput.Received(SwimMessage message, SwimTransport transport) -> {
@@ -78,19 +77,17 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
 
     /** Restarts probing after this process was paused, when silence proves nothing. */
     private void resume(long nowNanos) {
-        health.worsen();
+        timing.worsenHealth();
         suspicions.repeatFinalPings();
-        prober.begin(nowNanos);
+        prober.begin(nowNanos, List.of());
     }
 
     private void receive(long nowNanos, SwimMessage message, SwimTransport transport) {
         boolean hasRefuted = false;
         for (MemberUpdate update : message.updates()) {
+            Optional<MemberState> peer = probeOrder.find(update.member());
             if (update.member().equals(self)) hasRefuted |= sender.refute(update);
-            else
-                probeOrder
-                        .find(update.member())
-                        .ifPresent(peer -> suspicions.receive(nowNanos, peer, update));
+            else if (peer.isPresent()) suspicions.receive(nowNanos, peer.get(), update);
         }
         switch (message.kind()) {
             case PING -> pinged(message.from(), message.probe(), transport);
@@ -127,7 +124,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
      */
     private void refuted(SwimMessage accusing) {
         refutations++;
-        health.worsen();
+        timing.worsenHealth();
         if (accusing.kind() != Kind.PING) probeOrder.find(accusing.from()).ifPresent(sender::ping);
     }
 
@@ -139,6 +136,6 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
             liveness.put(peer.id, peer.liveness);
             if (peer.transport == SwimTransport.DATAGRAM) byDatagram.add(peer.id);
         }
-        return new SwimStatus(liveness, byDatagram, health.score(), refutations);
+        return new SwimStatus(liveness, byDatagram, timing.healthScore(), refutations);
     }
 }

@@ -1,15 +1,41 @@
 package io.quorate.core.swim;
 
 /**
- * SWIM's timeouts, which all derive from the protocol period.
- *
- * @param periodNanos the time between two probes; at least four round trips
+ * SWIM's timeouts. They derive from the protocol period and from this member's local health score
+ * (Lifeguard, IV.A). A higher score means that this member is slow. A slow member misses acks that
+ * were sent in time, so it waits longer for them.
  */
-record SwimTiming(long periodNanos) {
+final class SwimTiming {
 
     private static final int SUSPICION_PERIODS_MIN = 4;
     private static final int SUSPICION_PERIODS_MAX = 24;
     private static final int GRACE_PERIODS = 10;
+    private static final int HEALTH_SCORE_MAX = 8;
+
+    /** The time between two probes; at least four round trips. */
+    final long periodNanos;
+
+    private int healthScore;
+
+    SwimTiming(long periodNanos) {
+        this.periodNanos = periodNanos;
+    }
+
+    void worsenHealth() {
+        healthScore = Math.min(healthScore + 1, HEALTH_SCORE_MAX);
+    }
+
+    void improveHealth() {
+        healthScore = Math.max(healthScore - 1, 0);
+    }
+
+    int healthScore() {
+        return healthScore;
+    }
+
+    long probeTimeoutNanos() {
+        return periodNanos * (healthScore + 1);
+    }
 
     /** The grace period before a never-seen member is suspected: connecting takes time. */
     long graceNanos() {
