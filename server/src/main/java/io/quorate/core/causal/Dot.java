@@ -43,11 +43,8 @@ public record Dot(long number) implements Comparable<Dot> {
 
     /** Formats the dot. {@code n1.10r5k2:42} is n1's 42nd write in incarnation 10r5k2. */
     String format(String replica) {
-        return replica
-                + "."
-                + Long.toString(incarnation(), Character.MAX_RADIX)
-                + ":"
-                + (number % PER_INCARNATION + 1);
+        long counter = number % PER_INCARNATION + 1;
+        return replica + "." + Long.toString(incarnation(), Character.MAX_RADIX) + ":" + counter;
     }
 
     @Override

@@ -126,10 +126,8 @@ public record Ring(
      */
     public static void requireMembers(int copies, Collection<NodeId> members) {
         if (members.size() >= copies) return;
-        throw new IllegalArgumentException(
-                copies
-                        + " copies need as many voting members, and the cluster has "
-                        + members.size());
+        String why = " copies need as many voting members, and the cluster has ";
+        throw new IllegalArgumentException(copies + why + members.size());
     }
 
     /**
@@ -155,9 +153,8 @@ public record Ring(
     }
 
     private Ring with(List<Seat> next) {
-        return next.equals(seats)
-                ? this
-                : new Ring(settings, secret, version + 1, next, firstCopies, target);
+        if (next.equals(seats)) return this;
+        return new Ring(settings, secret, version + 1, next, firstCopies, target);
     }
 
     private List<Seat> seatsFor(Collection<NodeId> members, Zones zones, Stage newSeatStage) {
@@ -323,9 +320,7 @@ public record Ring(
         for (Seat seat : seats) {
             if (seat.stage != Stage.GONE) text.add(seat.node + " " + seat.stage);
         }
-        return text
-                + (isAltered()
-                        ? "; N=" + settings.copies() + " R=" + settings.r() + " W=" + settings.w()
-                        : "");
+        if (!isAltered()) return text.toString();
+        return text + "; N=" + settings.copies() + " R=" + settings.r() + " W=" + settings.w();
     }
 }

@@ -1,10 +1,13 @@
 package io.quorate.core.causal;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring.Seat;
+import io.quorate.core.causal.Ring.Stage;
 import io.quorate.core.placement.Zones;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -24,32 +27,22 @@ public final class RingAlteration {
      */
     public static Ring begin(Ring ring, Ring.Target requested) {
         RingSettings now = ring.settings();
-        RingSettings goal =
-                now.with(
-                        requested.settings().copies(),
-                        requested.settings().r(),
-                        requested.settings().w());
+        RingSettings wanted = requested.settings();
+        RingSettings goal = now.with(wanted.copies(), wanted.r(), wanted.w());
         var target = new Ring.Target(goal, requested.replicas());
         boolean isThere = goal.equals(now) && ring.replicas().containsAll(target.replicas());
         if (ring.target().map(target::equals).orElse(isThere)) return ring;
-        List<Ring.Seat> seats = retiring(ring, List.of());
+
         // Drop replicas that an earlier alteration added and this request omits. Otherwise writes
         // would wait for them, even if they are dead.
-        seats.replaceAll(
-                seat ->
-                        seat.stage() == Ring.Stage.ADDED && !target.replicas().contains(seat.node())
-                                ? new Ring.Seat(seat.node(), Ring.Stage.LEAVING)
-                                : seat);
-        int cancelled =
-                (int)
-                        ring.at(Ring.Stage.ADDED).stream()
-                                .filter(node -> !target.replicas().contains(node))
-                                .count();
-        int copies = now.copies() - cancelled;
-        RingSettings first =
-                now.with(copies, Math.min(now.r(), copies), Math.max(1, now.w() - cancelled));
-        return next(
-                ring, needsNoSteps(ring, first, goal) ? goal : first, seats, Optional.of(target));
+        List<NodeId> dropped = ring.at(Stage.ADDED);
+        dropped.removeAll(target.replicas());
+        List<Seat> seats = restaged(retiring(ring, List.of()), dropped, Stage.ADDED, Stage.LEAVING);
+        int copies = now.copies() - dropped.size();
+        int w = Math.max(1, now.w() - dropped.size());
+        RingSettings first = now.with(copies, Math.min(now.r(), copies), w);
+        if (needsNoSteps(ring, first, goal)) first = goal;
+        return next(ring, first, seats, Optional.of(target));
     }
 
     /** Whether the new quorums can apply at once, even while a replica is down. */
@@ -66,7 +59,7 @@ public final class RingAlteration {
         boolean isSettled =
                 !ring.isChangedBy(new RingChange.Follow(), members)
                         && ring.joining().isEmpty()
-                        && ring.at(Ring.Stage.LEAVING).isEmpty();
+                        && ring.at(Stage.LEAVING).isEmpty();
         if (ring.target().isEmpty() || !isSettled) return ring;
         RingSettings now = ring.settings();
         RingSettings goal = ring.target().orElseThrow().settings();
@@ -79,11 +72,8 @@ public final class RingAlteration {
 
     private static Ring withoutVacancies(Ring ring, int copies) {
         RingSettings now = ring.settings();
-        return next(
-                ring,
-                now.with(copies, Math.min(now.r(), copies), Math.min(now.w(), copies)),
-                ring.seats(),
-                ring.target());
+        RingSettings fewer = now.with(copies, Math.min(now.r(), copies), Math.min(now.w(), copies));
+        return next(ring, fewer, ring.seats(), ring.target());
     }
 
     private static List<NodeId> newcomers(Ring ring, Collection<NodeId> members, Zones zones) {
@@ -104,14 +94,11 @@ public final class RingAlteration {
     /** Adds replicas. W grows with N, so that a write still reaches as many old replicas. */
     private static Ring widen(Ring ring, List<NodeId> newcomers) {
         RingSettings now = ring.settings();
-        List<Ring.Seat> seats = new ArrayList<>(ring.seats());
-        newcomers.forEach(node -> seats.add(new Ring.Seat(node, Ring.Stage.ADDED)));
+        List<Seat> seats = new ArrayList<>(ring.seats());
+        newcomers.forEach(node -> seats.add(new Seat(node, Stage.ADDED)));
         int added = newcomers.size();
-        return next(
-                ring,
-                now.with(now.copies() + added, now.r(), now.w() + added),
-                seats,
-                ring.target());
+        RingSettings wider = now.with(now.copies() + added, now.r(), now.w() + added);
+        return next(ring, wider, seats, ring.target());
     }
 
     /**
@@ -123,55 +110,38 @@ public final class RingAlteration {
         RingSettings goal = target.settings();
         int surplus = now.copies() - goal.copies();
         RingSettings lowered = now.with(now.copies(), goal.r(), goal.w() + surplus);
-        RingSettings raised =
-                now.with(
-                        now.copies(),
-                        Math.max(now.r(), lowered.r()),
-                        Math.max(now.w(), lowered.w()));
+        int r = Math.max(now.r(), lowered.r());
+        RingSettings raised = now.with(now.copies(), r, Math.max(now.w(), lowered.w()));
         if (!raised.equals(now)) return next(ring, raised, ring.seats(), ring.target());
-        List<Ring.Seat> seats =
-                retiring(
-                        ring,
-                        ring.replicas().stream()
-                                .filter(node -> !target.replicas().contains(node))
-                                .limit(surplus)
-                                .toList());
+        List<NodeId> unwanted = ring.replicas();
+        unwanted.removeAll(target.replicas());
+        List<Seat> seats = retiring(ring, unwanted.stream().limit(surplus).toList());
         if (!lowered.equals(now) || !seats.equals(ring.seats()))
             return next(ring, lowered, seats, ring.target());
         if (surplus == 0) return next(ring, goal, seats, Optional.empty());
-        seats.replaceAll(
-                seat ->
-                        seat.stage() == Ring.Stage.RETIRING
-                                ? new Ring.Seat(seat.node(), Ring.Stage.LEAVING)
-                                : seat);
-        return next(ring, goal, seats, ring.target());
+        List<Seat> leaving = restaged(seats, ring.replicas(), Stage.RETIRING, Stage.LEAVING);
+        return next(ring, goal, leaving, ring.target());
     }
 
     /**
      * The ring's seats (replica slots), with the given nodes RETIRING, and any other retiring nodes
      * back to FULL (ordinary replicas).
      */
-    private static List<Ring.Seat> retiring(Ring ring, List<NodeId> nodes) {
-        List<Ring.Seat> seats = new ArrayList<>(ring.seats());
-        seats.replaceAll(
-                seat -> {
-                    if (seat.stage() != Ring.Stage.FULL && seat.stage() != Ring.Stage.RETIRING)
-                        return seat;
-                    return new Ring.Seat(
-                            seat.node(),
-                            nodes.contains(seat.node()) ? Ring.Stage.RETIRING : Ring.Stage.FULL);
-                });
-        return seats;
+    private static List<Seat> retiring(Ring ring, List<NodeId> nodes) {
+        List<Seat> full = restaged(ring.seats(), ring.replicas(), Stage.RETIRING, Stage.FULL);
+        return restaged(full, nodes, Stage.FULL, Stage.RETIRING);
+    }
+
+    private static List<Seat> restaged(List<Seat> seats, List<NodeId> nodes, Stage from, Stage to) {
+        List<Seat> next = new ArrayList<>(seats);
+        for (NodeId node : nodes)
+            Collections.replaceAll(next, new Seat(node, from), new Seat(node, to));
+        return next;
     }
 
     private static Ring next(
-            Ring ring, RingSettings settings, List<Ring.Seat> seats, Optional<Ring.Target> target) {
-        return new Ring(
-                settings,
-                ring.secret(),
-                ring.version() + 1,
-                seats,
-                OptionalInt.of(ring.founders()),
-                target);
+            Ring ring, RingSettings settings, List<Seat> seats, Optional<Ring.Target> target) {
+        var firstCopies = OptionalInt.of(ring.founders());
+        return new Ring(settings, ring.secret(), ring.version() + 1, seats, firstCopies, target);
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.core.store.RowWriter;
 
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /** Encodes rings and their changes for commands, rows and messages. */
 public final class RingCodec {
@@ -39,11 +40,8 @@ public final class RingCodec {
     }
 
     public static void write(RowWriter to, Optional<Ring.Target> target) {
-        to.optional(
-                target,
-                its ->
-                        write(to, its.settings())
-                                .list(its.replicas(), node -> to.text(node.name())));
+        Consumer<NodeId> writeNode = node -> to.text(node.name());
+        to.optional(target, its -> write(to, its.settings()).list(its.replicas(), writeNode));
     }
 
     public static void write(RowWriter to, RingChange change) {

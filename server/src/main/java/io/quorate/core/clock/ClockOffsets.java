@@ -67,14 +67,11 @@ public final class ClockOffsets {
 
     /** How many clocks count, with this member's own. */
     private int members() {
-        return 1
-                + (int)
-                        peers.entrySet().stream()
-                                .filter(
-                                        peer ->
-                                                !peer.getValue().isEmpty()
-                                                        || !learners.contains(peer.getKey()))
-                                .count();
+        int members = 1;
+        for (var peer : peers.entrySet()) {
+            if (!peer.getValue().isEmpty() || !learners.contains(peer.getKey())) members++;
+        }
+        return members;
     }
 
     /** Sets the other members. Only their clocks count. */
@@ -90,11 +87,8 @@ public final class ClockOffsets {
     public void add(NodeId peer, long sentNanos, long receivedNanos, long wallMicros) {
         ArrayDeque<Sample> samples = peers.get(peer);
         if (samples == null) return;
-        var next =
-                new Sample(
-                        sentNanos,
-                        receivedNanos,
-                        Math.clamp(wallMicros, -WALL_MICROS_MAX, WALL_MICROS_MAX));
+        long micros = Math.clamp(wallMicros, -WALL_MICROS_MAX, WALL_MICROS_MAX);
+        var next = new Sample(sentNanos, receivedNanos, micros);
         samples.removeIf(earlier -> !earlier.at(receivedNanos).overlaps(next.at(receivedNanos)));
         if (samples.size() == SAMPLES_MAX) samples.remove();
         samples.add(next);
@@ -140,28 +134,17 @@ public final class ClockOffsets {
     /** The current time, with bounds for callers that must not be early, or not be late. */
     public ClockReading read(long nowNanos, long wallMicros) {
         Optional<Estimate> median = median(nowNanos, wallMicros);
-        long corrected = correctedMicros(median.filter(_ -> members() >= CLOCKS_MIN), wallMicros);
-        long latest =
-                median.map(Estimate::high)
-                        .filter(high -> high > corrected + TOLERANCE_MICROS)
-                        .orElse(corrected);
+        long corrected = wallMicros;
+        if (median.isPresent() && members() >= CLOCKS_MIN) {
+            Estimate offset = Estimate.exactly(wallMicros).minus(median.get());
+            if (offset.surelyExceeds(TOLERANCE_MICROS)) corrected -= offset.middle();
+        }
+        long high = median.map(Estimate::high).orElse(corrected);
+        long latest = high > corrected + TOLERANCE_MICROS ? high : corrected;
         return new ClockReading(
                 wallMicros / 1_000,
                 corrected / 1_000,
                 median.map(Estimate::low).orElse(0L) / 1_000,
                 latest / 1_000);
-    }
-
-    /**
-     * This member's wall clock time, or the common time (the median of all clocks) if its own clock
-     * is surely wrong.
-     */
-    private static long correctedMicros(Optional<Estimate> commonTime, long wallMicros) {
-        return wallMicros
-                - commonTime
-                        .map(Estimate.exactly(wallMicros)::minus)
-                        .filter(offset -> offset.surelyExceeds(TOLERANCE_MICROS))
-                        .map(Estimate::middle)
-                        .orElse(0L);
     }
 }

@@ -3,8 +3,7 @@ package io.quorate.core.dynamo.api;
 /** Limits the rows and bytes of one page. The first row always fits. */
 public final class PageBudget {
 
-    private final int rowsMax;
-    private final int bytesMax;
+    private final RingLimits limits;
     private long rowsWanted;
     private int rows;
     private long bytes;
@@ -16,15 +15,15 @@ public final class PageBudget {
     /** Creates a budget for a page of at most {@code rowsWanted} rows. */
     public PageBudget(RingLimits limits, int rowsWanted) {
         this.rowsWanted = rowsWanted;
-        this.rowsMax = limits.pageRows();
-        this.bytesMax = limits.pageBytes();
+        this.limits = limits;
     }
 
     /** Counts a row of this size, and returns whether it fits the page. */
     public boolean tryAdd(int rowBytes) {
         rows++;
         bytes += rowBytes;
-        return rows == 1 || (rows <= Math.min(rowsWanted, rowsMax) && bytes <= bytesMax);
+        if (rows == 1) return true;
+        return rows <= Math.min(rowsWanted, limits.pageRows()) && bytes <= limits.pageBytes();
     }
 
     /**
