@@ -72,14 +72,9 @@ final class ApplyQueue {
     void turnEnds() {
         while (hasWork()) {
             long next = last.index() + 1;
-            if (isNextInMemory())
-                deliver(learner.chosen.values(next, learner.written(), APPLY_BYTES_MAX));
-            else
-                fetchTicket =
-                        context.fetch(
-                                next,
-                                learner.written(),
-                                (int) context.withinShare(APPLY_BYTES_MAX));
+            long end = learner.written();
+            if (isNextInMemory()) deliver(learner.chosen.values(next, end, APPLY_BYTES_MAX));
+            else fetchTicket = context.fetch(next, end, (int) context.withinShare(APPLY_BYTES_MAX));
         }
         learner.trim(last.index());
     }

@@ -23,14 +23,9 @@ record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
     void receive(NodeId from, Poll poll) {
         proposer.polledBy(from);
         boolean isWilling = !roles.repair().isUnderWay() && !isStickyAgainst(from);
-        roles.context()
-                .send(
-                        from,
-                        new PollReply(
-                                poll.attempt(),
-                                isWilling,
-                                promised().round(),
-                                roles.learner().learned()));
+        long learned = roles.learner().learned();
+        var reply = new PollReply(poll.attempt(), isWilling, promised().round(), learned);
+        roles.context().send(from, reply);
     }
 
     /** Phase 1b: promises the ballot and reports this node's votes, if allowed. */

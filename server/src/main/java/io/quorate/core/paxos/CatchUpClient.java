@@ -87,12 +87,8 @@ final class CatchUpClient {
 
     /** Adapts the timeout to how long the chunk that has just arrived took. */
     void chunkReceived() {
-        request.ifPresent(
-                it ->
-                        waitNanos =
-                                Math.min(
-                                        2 * (context.nowNanos() - it.sinceNanos()),
-                                        WAIT_NANOS_MAX));
+        if (request.isEmpty()) return;
+        waitNanos = Math.min(2 * (context.nowNanos() - request.get().sinceNanos()), WAIT_NANOS_MAX);
     }
 
     /** The chosen values in a response that continue what this node has learned. */
@@ -119,12 +115,10 @@ final class CatchUpClient {
         NodeId to = source.orElseThrow().id();
         long heartbeat = context.config.heartbeatNanos();
         long sinceNanos = context.nowNanos();
+        long backoffNanos = Math.min(2 * waitNanos, BACKOFF_HEARTBEATS_MAX * heartbeat);
         if (request.isEmpty()) waitNanos = Math.max(waitNanos, heartbeat);
         else if (!request.get().to().equals(to)) sinceNanos = request.get().sinceNanos();
-        else
-            waitNanos =
-                    Math.max(
-                            waitNanos, Math.min(2 * waitNanos, BACKOFF_HEARTBEATS_MAX * heartbeat));
+        else waitNanos = Math.max(waitNanos, backoffNanos);
         request = Optional.of(new Request(to, next, sinceNanos, context.nowNanos() + waitNanos));
         long last = Math.clamp(lastLacking.getAsLong(), next, source.get().learned());
         context.send(to, new Want(new SlotRange(next, last)));

@@ -57,9 +57,8 @@ final class CommitIndexRecorder {
     }
 
     private void postpone() {
-        dueNanos =
-                context.nowNanos()
-                        + Math.min(context.config.timeoutNanos(), Engine.COMMIT_RECORD_NANOS_MAX);
+        long delay = Math.min(context.config.timeoutNanos(), Engine.COMMIT_RECORD_NANOS_MAX);
+        dueNanos = context.nowNanos() + delay;
     }
 
     void turnEnds() {

@@ -88,7 +88,6 @@ final class Follower {
     private void begin(Accept first) {
         round = first.round();
         accepted = new SlotRangeSet();
-
         chosen = 0;
         opening = first.opening();
         readRound = 0;
@@ -144,12 +143,7 @@ final class Follower {
     }
 
     private Accepted acceptedMessage(List<SlotRange> slots, long durableLearned) {
-        return new Accepted(
-                round,
-                slots,
-                learner.learned(),
-                durableLearned,
-                readRound,
-                context.config.leaseNanos());
+        long leaseNanos = context.config.leaseNanos();
+        return new Accepted(round, slots, learner.learned(), durableLearned, readRound, leaseNanos);
     }
 }

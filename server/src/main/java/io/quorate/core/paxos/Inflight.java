@@ -106,10 +106,8 @@ final class Inflight {
             if (!values.isEmpty()) return track(values);
         }
         long next = Math.max(sent, chosen) + 1;
-        long capacity =
-                Math.min(
-                        context.bounds.inflightBytesMax(),
-                        context.memory.inflight().to(acceptor).capacity());
+        long share = context.memory.inflight().to(acceptor).capacity();
+        long capacity = Math.min(context.bounds.inflightBytesMax(), share);
         if (next > proposed
                 || bytes >= capacity
                 || inflight.size() >= context.bounds.inflightMessagesMax()) return List.of();

@@ -205,14 +205,9 @@ final class Leadership {
     }
 
     private void sendAccept(Progress peer, List<Entry> values) {
-        peer.send(
-                new Accept(
-                        commander.round,
-                        values,
-                        learner.learned(),
-                        opening,
-                        reads.lastRound(),
-                        learner.durableOnAll()));
+        long learned = learner.learned();
+        long onAll = learner.durableOnAll();
+        peer.send(new Accept(commander.round, values, learned, opening, reads.lastRound(), onAll));
     }
 
     /** Tells the transfer target to begin a ballot that bypasses leader stickiness. */

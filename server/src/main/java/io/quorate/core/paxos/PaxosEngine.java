@@ -162,9 +162,8 @@ public final class PaxosEngine implements Engine {
     private void holdMemory() {
         long held = roles.acceptor().open.bytes() + roles.applyQueue().backlogBytes();
         long taken = proposer.leading().map(it -> it.commander.unappliedBytes()).orElse(0L);
-        context.memory
-                .unapplied()
-                .hold(Math.max(Math.max(held, taken), roles.storage().backlogBytes()));
+        long writing = roles.storage().backlogBytes();
+        context.memory.unapplied().hold(Math.max(Math.max(held, taken), writing));
     }
 
     private void persisted(long ticket) {

@@ -23,7 +23,6 @@ final class PaxosView implements EngineView {
     PaxosView(Roles roles, Proposer proposer) {
         this.roles = roles;
         this.proposer = proposer;
-
         reportedRole = role();
     }
 

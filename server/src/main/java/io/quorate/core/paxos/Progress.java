@@ -124,7 +124,6 @@ final class Progress {
     }
 
     void arm(Alarm alarm, Learner learner) {
-
         alarm.ifAhead(heardAtNanos + context.failureTimeoutNanos());
         if (sentLearned < learner.learned()) alarm.at(learner.noticeNanos());
     }

@@ -50,11 +50,8 @@ record RequestHandler(PaxosContext context, Proposer proposer, Follower follower
     private void forward(NodeId leader, LocalRead read) {
         follower.reads.add(read);
         if (!follower.reads.isRequestDue()) return;
-        context.send(
-                leader,
-                new ReadIndex(
-                        follower.reads.request(
-                                leader, context.inTimeouts(1) + context.slackNanos)));
+        long deadline = context.nowNanos() + context.failureTimeoutNanos();
+        context.send(leader, new ReadIndex(follower.reads.request(leader, deadline)));
     }
 
     void readFor(NodeId follower, long readContext) {

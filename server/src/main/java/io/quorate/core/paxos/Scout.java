@@ -114,11 +114,8 @@ final class Scout {
             return Optional.empty();
         }
         while (!bound.isEmpty() && bound.peek().index() <= learner.learned()) bound.remove();
-        long top =
-                quorum.values().stream()
-                        .mapToLong(PromiseAssembler::highestSlot)
-                        .max()
-                        .orElseThrow();
+        long top = 0;
+        for (PromiseAssembler report : quorum.values()) top = Math.max(top, report.highestSlot());
         for (long slot = nextSlot(); slot <= top; slot++) {
             var id = new LogId(originAt(slot), slot);
             Optional<Entry> value = valueOf(id);

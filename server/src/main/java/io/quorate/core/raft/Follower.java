@@ -99,13 +99,11 @@ final class Follower {
     }
 
     private void reject(NodeId leader, AppendEntries message, LogId agreement) {
-        state.effects.send(
-                leader,
+        long index = message.prevLog().index();
+        var reply =
                 AppendEntriesReply.rejection(
-                        state.currentTerm(),
-                        message.round(),
-                        message.prevLog().index(),
-                        agreement));
+                        state.currentTerm(), message.round(), index, agreement);
+        state.effects.send(leader, reply);
     }
 
     /**

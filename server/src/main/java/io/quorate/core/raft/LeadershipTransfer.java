@@ -77,14 +77,9 @@ final class LeadershipTransfer {
             if (wanted.isEmpty()) transfereeOrder.chose(to.get());
             long now = state.nowNanos();
             long timeout = state.config.electionTimeoutNanos();
-            active =
-                    Optional.of(
-                            new ActiveTransfer(
-                                    request,
-                                    to.get(),
-                                    now + timeout / APPLY_WAIT_DIVISOR,
-                                    now + timeout,
-                                    false));
+            long applyUntil = now + timeout / APPLY_WAIT_DIVISOR;
+            var transfer = new ActiveTransfer(request, to.get(), applyUntil, now + timeout, false);
+            active = Optional.of(transfer);
             state.effects.note(new Event.TransferBegan(state.currentTerm(), to.get()));
         }
     }

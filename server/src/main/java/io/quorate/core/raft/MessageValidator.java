@@ -45,11 +45,8 @@ final class MessageValidator {
             case AppendEntriesReply reply -> whyMalformed(reply);
             case ReadIndexReply reply ->
                     reply.index() < 0 ? Optional.of("index " + reply.index()) : Optional.empty();
-            case PreVoteReply reply -> Optional.empty();
-            case RequestVoteReply reply -> Optional.empty();
-            case ReadIndex request -> Optional.empty();
-            case TimeoutNow request -> Optional.empty();
-            case Removed removed -> Optional.empty();
+            case PreVoteReply _, RequestVoteReply _, ReadIndex _, TimeoutNow _, Removed _ ->
+                    Optional.empty();
         };
     }
 

@@ -70,9 +70,8 @@ final class Progress {
 
     Progress(NodeId peer, RaftConfig config, long nextIndex, long nowNanos) {
         this.peer = peer;
-        this.inflight =
-                new Inflight(
-                        config.bounds().inflightMessagesMax(), config.bounds().inflightBytesMax());
+        RaftConfig.Bounds bounds = config.bounds();
+        this.inflight = new Inflight(bounds.inflightMessagesMax(), bounds.inflightBytesMax());
         this.nextIndex = nextIndex;
         heardAtNanos = nowNanos;
         sentAtNanos = nowNanos;

@@ -323,10 +323,9 @@ final class RaftState {
         }
         var records = new ArrayList<JournalRecord>(4);
         if (isHardStateChanged) {
-            long leasePromiseNanos = leasePromise.longestNanos(nowNanos);
-            records.add(
-                    new JournalRecord.Promised(
-                            new HardState(currentTerm, votedFor, leasePromiseNanos)));
+            var hardState =
+                    new HardState(currentTerm, votedFor, leasePromise.longestNanos(nowNanos));
+            records.add(new JournalRecord.Promised(hardState));
         }
         if (isJustRepaired) records.add(new JournalRecord.Repaired());
         isJustRepaired = false;

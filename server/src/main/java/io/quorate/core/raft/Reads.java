@@ -49,10 +49,9 @@ final class Reads {
     }
 
     private void reply(NodeId to, long context, OptionalLong index) {
-        state.effects.send(
-                to,
-                new ReadIndexReply(
-                        state.currentTerm(), context, index.isPresent(), index.orElse(0)));
+        long term = state.currentTerm();
+        var reply = new ReadIndexReply(term, context, index.isPresent(), index.orElse(0));
+        state.effects.send(to, reply);
     }
 
     /** Passes the leader's response to the reads that were forwarded to it. */

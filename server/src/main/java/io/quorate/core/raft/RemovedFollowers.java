@@ -2,7 +2,6 @@ package io.quorate.core.raft;
 
 import io.quorate.core.NodeId;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,10 +50,8 @@ final class RemovedFollowers {
 
     /** The removed members that still need messages. */
     List<Progress> ongoing() {
-        var ongoing = new ArrayList<Progress>(removed.size());
         removed.values().removeIf(this::isOver);
-        for (RemovedFollower follower : removed.values()) ongoing.add(follower.progress());
-        return ongoing;
+        return removed.values().stream().map(RemovedFollower::progress).toList();
     }
 
     private boolean isOver(RemovedFollower follower) {

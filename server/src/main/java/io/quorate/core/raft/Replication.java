@@ -125,10 +125,8 @@ final class Replication {
      * 6.2).
      */
     boolean isQuorumActive() {
-        return isQuorumWithSelf(
-                Purpose.READ,
-                follower ->
-                        state.nowNanos() - follower.heardAtNanos() < state.failureTimeoutNanos());
+        long timeout = state.failureTimeoutNanos();
+        return isQuorumWithSelf(Purpose.READ, it -> state.nowNanos() - it.heardAtNanos() < timeout);
     }
 
     /** Whether a follower responded within the election timeout. */
@@ -143,23 +141,13 @@ final class Replication {
         if (sender.isEmpty()) return;
         Progress follower = sender.get();
         if (reply.matchIndex() > state.log.lastIndex()) {
-            state.effects.note(
-                    new Event.MalformedMessage(
-                            from,
-                            "matches up to "
-                                    + reply.matchIndex()
-                                    + ", the log ends at "
-                                    + state.log.lastIndex()));
+            String end = ", the log ends at " + state.log.lastIndex();
+            noteMalformed(from, "matches up to " + reply.matchIndex() + end);
             return;
         }
         if (reply.round() > follower.sentRound()) {
-            state.effects.note(
-                    new Event.MalformedMessage(
-                            from,
-                            "echoes round "
-                                    + reply.round()
-                                    + ", it was sent "
-                                    + follower.sentRound()));
+            String sent = ", it was sent " + follower.sentRound();
+            noteMalformed(from, "echoes round " + reply.round() + sent);
             return;
         }
         follower.responded(state.nowNanos(), reply.round());
@@ -171,6 +159,10 @@ final class Replication {
         } else if (follower.failsLossCheck(reply.rejectedIndex())) {
             follower.lost();
         }
+    }
+
+    private void noteMalformed(NodeId from, String why) {
+        state.effects.note(new Event.MalformedMessage(from, why));
     }
 
     /**
@@ -196,7 +188,6 @@ final class Replication {
 
     /** Sends each follower the entries that it lacks, as far as its window allows. */
     void turnEnds(long round, long heldByAll) {
-
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
             // A silent follower holds no in-flight budget, or it could block other groups forever.
@@ -266,10 +257,8 @@ final class Replication {
     }
 
     private int appendBytesMax(Progress follower) {
-        return (int)
-                Math.min(
-                        Math.min(state.config.bounds().appendBytesMax(), follower.messageBytes()),
-                        inflightShare(follower).capacity());
+        int bytesMax = Math.min(state.config.bounds().appendBytesMax(), follower.messageBytes());
+        return (int) Math.min(bytesMax, inflightShare(follower).capacity());
     }
 
     /** The entry before the next one, if its term is in memory or came with the last fetch. */
