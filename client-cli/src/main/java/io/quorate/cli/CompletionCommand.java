@@ -1,17 +1,12 @@
 package io.quorate.cli;
 
-import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-
-import java.util.EnumSet;
-import java.util.Set;
-import java.util.concurrent.Callable;
 
 @Command(
         name = "completion",
@@ -26,32 +21,20 @@ import java.util.concurrent.Callable;
             "  source <(kvctl completion zsh)       the same for zsh, with ~/.zshrc",
             "  kvctl completion bash > /etc/bash_completion.d/kvctl"
         })
-final class CompletionCommand implements Callable<Integer>, SharedOption.User {
+final class CompletionCommand extends KvctlCommand {
 
     enum Shell {
         bash,
         zsh
     }
 
-    @ParentCommand private Kvctl kvctl;
-
     @Parameters(index = "0", paramLabel = "bash|zsh", description = "Your shell.")
     private Shell shell;
 
     @Override
-    public Set<SharedOption> uses() {
-        return EnumSet.noneOf(SharedOption.class);
-    }
-
-    @Override
     public Integer call() throws Streams.BrokenStream {
-        String script = AutoComplete.bash("kvctl", Kvctl.whole(kvctl.streams()));
-        kvctl.streams()
-                .line(
-                        switch (shell) {
-                            case bash -> script;
-                            case zsh -> forZsh(script);
-                        });
+        String script = AutoComplete.bash("kvctl", Kvctl.whole(streams()));
+        streams().line(shell == Shell.zsh ? forZsh(script) : script);
         return ExitCode.DONE;
     }
 

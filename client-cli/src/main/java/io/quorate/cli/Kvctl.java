@@ -12,6 +12,7 @@ import io.quorate.cli.base.Arguments;
 import io.quorate.cli.base.Clients;
 import io.quorate.cli.base.CommandContext;
 import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.GlobalOptions;
 import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.SharedOption;
@@ -55,7 +56,7 @@ import io.quorate.cli.verify.VerifyCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -64,6 +65,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -121,34 +123,26 @@ import java.util.stream.Stream;
             "   10  'get' found several values of a key in a quorum keyspace.",
             "  130  Ctrl-C interrupted the command, and nothing was changed."
         })
-public final class Kvctl implements Callable<Integer>, CommandContext {
+public final class Kvctl extends CommandContext implements Callable<Integer> {
 
     /** What kvctl runs if somebody types only its name. */
     private static final String[] SHELL = {"shell"};
 
     @Spec private CommandSpec spec;
 
-    @Mixin private GlobalOptions globals;
-
     @Option(
             names = {"-h", "--help"},
             scope = ScopeType.INHERIT,
             usageHelp = true,
             description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli alone asks whether it is set
+    @SuppressWarnings("UnusedVariable") // only picocli reads it
     private boolean help;
 
     @Option(names = "--version", description = "Show the version.")
     private boolean version;
 
-    private final Streams streams;
-    private final Interruption interruption;
-    private final Clients clients;
-
     private Kvctl(Streams streams, Interruption interruption, Clients clients) {
-        this.streams = streams;
-        this.interruption = interruption;
-        this.clients = clients;
+        super(streams, interruption, clients);
     }
 
     /** Runs kvctl as a process. */
@@ -177,8 +171,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         int code;
         try {
             if (VersionCommand.isAskedBy(args)) {
-                VersionCommand.print(streams);
-                code = ExitCode.DONE;
+                code = VersionCommand.printText(streams);
             } else {
                 var help = new HelpWriter(streams);
                 var line = commandLine(args, new Kvctl(streams, interruption, clients), help);
@@ -252,30 +245,20 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
 
     /** Builds the picocli model with every subcommand, for help and completion. */
     public static CommandLine whole(Streams streams) {
-        var line =
-                new CommandLine(new Kvctl(streams, new Interruption(), new Clients.PerCommand()));
-        subcommands().forEach((name, command) -> add(line, name, command.get()));
-        return line;
+        return model(new Kvctl(streams, new Interruption(), new Clients.PerCommand()), List.of());
     }
 
     /**
-     * Adds only the subcommands that are named among the arguments, or all if none is. picocli
-     * takes long to read each of them.
+     * Builds the picocli model with only the subcommands that the arguments name, or with all if
+     * they name none. Each subcommand in the model makes the start slower.
      */
-    private static void addSubcommands(CommandLine line, String[] args) {
-        var all = subcommands();
-        boolean named = Stream.of(args).anyMatch(all::containsKey);
-        all.forEach(
-                (name, command) -> {
-                    if (!named || List.of(args).contains(name)) {
-                        add(line, name, command.get());
-                    }
-                });
-    }
-
-    private static void add(CommandLine line, String name, Callable<Integer> command) {
-        line.addSubcommand(name, command);
-        prepareHelp(line.getSubcommands().get(name));
+    private static CommandLine model(Kvctl kvctl, List<String> args) {
+        var line = new CommandLine(kvctl);
+        var wanted = subcommands();
+        if (args.stream().anyMatch(wanted::containsKey)) wanted.keySet().retainAll(args);
+        wanted.forEach((name, command) -> line.addSubcommand(name, command.get()));
+        line.getSubcommands().values().forEach(Kvctl::prepareHelp);
+        return line.registerConverter(Duration.class, new DurationConverter());
     }
 
     private static void prepareHelp(CommandLine command) {
@@ -295,9 +278,8 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
     }
 
     private static CommandLine commandLine(String[] args, Kvctl kvctl, HelpWriter help) {
-        Streams streams = kvctl.streams();
-        var line = new CommandLine(kvctl);
-        addSubcommands(line, args);
+        Streams streams = kvctl.streams;
+        CommandLine line = model(kvctl, List.of(args));
         line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, CommandList::render);
         return line.setOut(new PrintWriter(help, true))
                 .setErr(streams.err())
@@ -307,61 +289,30 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
                 .setUsageHelpWidth(100)
                 .setColorScheme(
                         CommandLine.Help.defaultColorScheme(streams.colours() ? Ansi.ON : Ansi.OFF))
-                .setDefaultValueProvider(
-                        argument ->
-                                argument instanceof OptionSpec option
-                                        ? fromEnvironment(option, streams.environment())
-                                        : null)
+                .setDefaultValueProvider(argument -> fromEnvironment(argument, streams))
                 .setExecutionStrategy(
                         parsed -> {
                             SharedOption.check(parsed);
-                            kvctl.globals().enterContext(parsed, streams);
+                            kvctl.globals.enterContext(parsed, streams);
                             return new CommandLine.RunLast().execute(parsed);
                         })
                 .setParameterExceptionHandler(
-                        (wrong, words) ->
-                                CommandErrors.usage(
-                                        streams,
-                                        wrong,
-                                        GlobalOptions.requestedFormat(
-                                                words, streams.environment())))
+                        (wrong, words) -> CommandErrors.usage(streams, wrong, words))
                 .setExecutionExceptionHandler(
                         (failure, command, _) -> CommandErrors.report(streams, command, failure));
     }
 
     /** A shared option's value from the environment, or null to use picocli's own default. */
-    private static String fromEnvironment(OptionSpec option, Map<String, String> environment) {
+    private static String fromEnvironment(ArgSpec argument, Streams streams) {
+        if (!(argument instanceof OptionSpec option)) return null;
         if (!option.inherited() && option.scopeType() != ScopeType.INHERIT) return null;
-        String value = environment.get(GlobalOptions.variable(option));
+        String value = streams.environment().get(GlobalOptions.variable(option));
         return value == null || value.isEmpty() ? null : value;
     }
 
     @Override
-    public GlobalOptions globals() {
-        return globals;
-    }
-
-    @Override
-    public Streams streams() {
-        return streams;
-    }
-
-    @Override
-    public Clients clients() {
-        return clients;
-    }
-
-    @Override
-    public Interruption interruption() {
-        return interruption;
-    }
-
-    @Override
     public Integer call() throws Streams.BrokenStream {
-        if (version) {
-            VersionCommand.print(streams);
-            return ExitCode.DONE;
-        }
+        if (version) return VersionCommand.printText(streams);
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 }

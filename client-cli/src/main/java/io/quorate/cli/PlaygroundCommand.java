@@ -1,10 +1,9 @@
 package io.quorate.cli;
 
-import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.output.ExitCode;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Unmatched;
 
 import java.io.IOException;
@@ -12,10 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** Runs {@code playground.sh}, which comes with the distribution. */
 @Command(
@@ -38,7 +34,7 @@ import java.util.concurrent.Callable;
             "  kvctl playground --relay            allow partitions: --isolate, --cut, --heal",
             "  kvctl playground --port 8100        clients connect to ports 8101 to 8103"
         })
-final class PlaygroundCommand implements Callable<Integer>, SharedOption.User {
+final class PlaygroundCommand extends KvctlCommand {
 
     /** The system property in which the launcher passes the distribution's directory. */
     private static final String HOME_PROPERTY = "quorate.home";
@@ -46,34 +42,20 @@ final class PlaygroundCommand implements Callable<Integer>, SharedOption.User {
     /** How long to wait for the script to stop. It kills nodes that take over 15 seconds. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-    @ParentCommand private Kvctl kvctl;
-
     @Unmatched private List<String> arguments;
-
-    @Override
-    public Set<SharedOption> uses() {
-        return EnumSet.noneOf(SharedOption.class);
-    }
 
     @Override
     public Integer call() throws IOException {
         Path script = Path.of(System.getProperty(HOME_PROPERTY, "."), "bin", "playground.sh");
         if (!Files.isExecutable(script)) {
-            kvctl.streams()
-                    .err()
-                    .println(
-                            "kvctl playground: "
-                                    + script
-                                    + " does not exist. In a source tree, run"
-                                    + " deploy/playground.sh.");
+            printNote(script + " does not exist. In a source tree, run deploy/playground.sh.");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
-        List<String> command = new ArrayList<>();
-        command.add(script.toString());
+        var command = new ArrayList<>(List.of(script.toString()));
         if (arguments != null) command.addAll(arguments);
         Process process = new ProcessBuilder(command).inheritIO().start();
         // Ctrl-C reaches the script too, but SIGTERM reaches kvctl alone.
-        kvctl.interruption().onInterrupt(process::destroy, STOP_TIMEOUT);
+        interruption().onInterrupt(process::destroy, STOP_TIMEOUT);
         return process.onExit().join().exitValue();
     }
 }

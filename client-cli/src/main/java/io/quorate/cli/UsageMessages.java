@@ -8,14 +8,39 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Says what is wrong with a command line, in plainer words than picocli. */
 final class UsageMessages {
 
     private UsageMessages() {}
 
-    /** The error message, as one line without a final period. */
+    /** The error message, with a hint at what the user may have meant, as one line. */
     static String of(ParameterException wrong, Map<String, String> environment) {
+        return problem(wrong, environment) + hint(wrong).map(hint -> "; " + hint).orElse("");
+    }
+
+    private static Optional<String> hint(ParameterException wrong) {
+        for (String word : wrong.getCommandLine().getParseResult().unmatched()) {
+            if (!word.startsWith("-") || word.startsWith("--")) continue;
+            return Optional.of(
+                    "if '" + word + "' is a key or a value, put -- before the arguments");
+        }
+        return suggestion(wrong).map(meant -> "did you mean '" + meant + "'?");
+    }
+
+    /** The option or command that the user may have meant by an unknown word. */
+    private static Optional<String> suggestion(ParameterException wrong) {
+        if (!(wrong instanceof UnmatchedArgumentException unmatched)) return Optional.empty();
+        if (unmatched.isUnknownOption()) return unmatched.getSuggestions().stream().findFirst();
+        CommandLine command = wrong.getCommandLine();
+        boolean isTop = command.getParent() == null;
+        Set<String> commands = isTop ? Kvctl.commands() : command.getSubcommands().keySet();
+        return CommandHint.of(unmatched.getUnmatched().getFirst(), commands);
+    }
+
+    private static String problem(ParameterException wrong, Map<String, String> environment) {
         if (wrong instanceof UnmatchedArgumentException unmatched) return unmatched(unmatched);
         String words = plain(wrong.getMessage());
         if (!(wrong.getArgSpec() instanceof OptionSpec option)) return words;

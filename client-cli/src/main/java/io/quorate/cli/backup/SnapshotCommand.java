@@ -124,7 +124,7 @@ public final class SnapshotCommand extends Subcommand {
 
     private int save(KvClient client, Streams streams) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            return refuse("FILE_EXISTS", "the file " + file + " exists already", streams);
+            return refuse("FILE_EXISTS", "the file " + file + " exists already");
         }
         Path temp = TempFileName.of(file);
         try {
@@ -149,16 +149,16 @@ public final class SnapshotCommand extends Subcommand {
             if (temp.isPresent()) writeFile(backup, temp.get());
             else backup.writeTo(streams.out());
         } catch (Backup.NotUpToDate refused) {
-            printError("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved", streams);
+            printError("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved");
             printDoubts(backup, streams);
             return ExitCode.NOT_FOUND_OR_REFUSED;
         } catch (Backup.NotWhole refused) {
             String advice = "See 'kvctl transactions list', or use --allow-torn";
             String why = backup.whyTorn().orElseThrow() + "; nothing was saved. " + advice;
-            return refuse("TORN", why, streams);
+            return refuse("TORN", why);
         } catch (FileAlreadyExistsException another) {
             String why = "another process has created the file " + file + " meanwhile";
-            return refuse("FILE_EXISTS", why, streams);
+            return refuse("FILE_EXISTS", why);
         } catch (IOException failed) {
             String result = isStream() ? "; the output is no backup" : "; nothing was saved";
             throw new IOException(FileErrors.message(failed) + result, failed);
@@ -206,14 +206,14 @@ public final class SnapshotCommand extends Subcommand {
             streams.line(report(checked, "sound", Optional.empty()));
             return ExitCode.DONE;
         } catch (SavedSnapshot.CorruptException why) {
-            return refuse("NOT_SOUND", file + ": " + why.getMessage(), streams);
+            return refuse("NOT_SOUND", file + ": " + why.getMessage());
         } catch (NoSuchFileException gone) {
-            return refuse("NO_FILE", "there is no file " + file, streams);
+            return refuse("NO_FILE", "there is no file " + file);
         }
     }
 
-    private int refuse(String reason, String why, Streams streams) {
-        printError(reason, why, streams);
+    private int refuse(String reason, String why) {
+        printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 

@@ -2,18 +2,20 @@ package io.quorate.cli.base;
 
 import io.quorate.cli.output.Streams;
 
-/** What a subcommand gets from the kvctl that runs it. The top-level command implements it. */
-public interface CommandContext {
+import picocli.CommandLine.Mixin;
 
-    /** The options that all commands share. */
-    GlobalOptions globals();
+/** The top-level command, which holds what all its subcommands share. */
+public abstract class CommandContext {
 
-    /** Standard input, output and error, and the environment. */
-    Streams streams();
+    @Mixin protected GlobalOptions globals;
 
-    /** Opens and closes the command's client. */
-    Clients clients();
+    protected final Streams streams;
+    final Interruption interruption;
+    final Clients clients;
 
-    /** Handles Ctrl-C while the command runs. */
-    Interruption interruption();
+    protected CommandContext(Streams streams, Interruption interruption, Clients clients) {
+        this.streams = streams;
+        this.interruption = interruption;
+        this.clients = clients;
+    }
 }

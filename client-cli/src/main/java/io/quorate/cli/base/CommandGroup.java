@@ -2,22 +2,14 @@ package io.quorate.cli.base;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
-/** A command that only groups others under one word. */
+/** A command such as {@code kvctl lease}, which only groups its subcommands. */
 public abstract class CommandGroup implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
-
-    @ParentCommand private CommandContext context;
-
-    /** The context for the commands of this group. */
-    public final CommandContext context() {
-        return context;
-    }
 
     @Override
     public final Integer call() {

@@ -8,7 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads the options that are a {@link DurationText}. */
+/** Parses every option and parameter of type {@link Duration}, as a {@link DurationText}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
 
     /** The cap on a duration, because timers count nanoseconds in a long. */

@@ -3,13 +3,11 @@ package io.quorate.cli.base;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Batching;
 import io.quorate.client.Consistency;
-import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Transport;
 
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -131,7 +129,6 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
             defaultValue = "5s",
-            converter = DurationConverter.class,
             description =
                     "How long the command may take, retries included: 500ms, 5s, 2m. Default:"
                             + " ${DEFAULT-VALUE}")
@@ -178,16 +175,12 @@ public final class GlobalOptions {
             names = "--max-staleness",
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description =
                     "Read a state that is at most this old: 100ms, 2s. Any member that is up to"
                             + " date enough answers at once, and --consistency has no effect.")
     private Optional<Duration> maxStaleness;
 
-    /**
-     * The format that a command line asks for, even if the rest of it is wrong: errors use that
-     * format too.
-     */
+    /** Finds the output format without parsing, so that a usage error can be JSON too. */
     public static Format requestedFormat(String[] args, Map<String, String> environment) {
         String all = " " + String.join(" ", args) + " ";
         boolean isJson =
@@ -206,7 +199,7 @@ public final class GlobalOptions {
         List<CommandLine> commands = parsed.asCommandLineList();
         CommandLine last = commands.getLast();
         boolean needsCluster =
-                last.getCommand() instanceof SharedOption.User command
+                last.getCommand() instanceof KvctlCommand command
                         && command.uses().contains(SharedOption.ENDPOINTS);
         if (!needsCluster || commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) return;
         var typed =
@@ -225,28 +218,25 @@ public final class GlobalOptions {
         if (context.isPresent() && streams.in() instanceof Streams.NoInput) {
             throw new ParameterException(last, "a shell has one context: name it before 'shell'");
         }
-        Predicate<String> isOpen = option -> !winsOverContext(option, commands, streams);
-        if (context.isEmpty() && !isOpen.test("--endpoints")) return;
+        Predicate<String> contextMaySet = option -> !winsOverContext(option, commands, streams);
+        if (context.isEmpty() && !contextMaySet.test("--endpoints")) return;
         boolean isTyped = isTyped("--context", commands) || isTyped("--endpoints", commands);
         if (!isTyped && !streams.environment().getOrDefault("KVCTL_ENDPOINTS", "").isEmpty()) {
             throw new ParameterException(
                     last, "KVCTL_CONTEXT and KVCTL_ENDPOINTS both name a cluster; unset one");
         }
+        Optional<ContextFile.Context> found;
         try {
-            ContextFile.find(context, streams.environment())
-                    .ifPresent(
-                            found -> {
-                                enter(found, isOpen);
-                                if (isByCertificate) return;
-                                login =
-                                        context.isPresent()
-                                                ? typed.over(
-                                                        found.login().withPasswordOf(ofVariables))
-                                                : login.over(found.login());
-                            });
+            found = ContextFile.find(context, streams.environment());
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(last, wrong.getMessage(), wrong);
         }
+        if (found.isEmpty()) return;
+        enter(found.get(), contextMaySet);
+        if (isByCertificate) return;
+        Login ofContext = found.get().login();
+        if (context.isPresent()) login = typed.over(ofContext.withPasswordOf(ofVariables));
+        else login = login.over(ofContext);
     }
 
     /** The name of the environment variable that sets an option's default. */
@@ -265,18 +255,19 @@ public final class GlobalOptions {
         return context.isEmpty() && !streams.environment().getOrDefault(variable, "").isEmpty();
     }
 
-    private void enter(ContextFile.Context found, Predicate<String> isOpen) {
-        if (isOpen.test("--endpoints")) endpoints = found.endpoints();
-        if (isOpen.test("--keyspace")) keyspace = found.keyspace().orElse(keyspace);
-        if (isOpen.test("--timeout")) timeout = found.timeout().orElse(timeout);
-        if (isOpen.test("--tls-dir")) tlsDirectory = found.tlsDirectory().or(() -> tlsDirectory);
+    private void enter(ContextFile.Context found, Predicate<String> contextMaySet) {
+        if (contextMaySet.test("--endpoints")) endpoints = found.endpoints();
+        if (contextMaySet.test("--keyspace")) keyspace = found.keyspace().orElse(keyspace);
+        if (contextMaySet.test("--timeout")) timeout = found.timeout().orElse(timeout);
+        if (contextMaySet.test("--tls-dir"))
+            tlsDirectory = found.tlsDirectory().or(() -> tlsDirectory);
     }
 
     /** The options as environment variables. They are the defaults of commands in the shell. */
     public Map<String, String> environment() {
         Map<String, String> all = new TreeMap<>();
         all.put("KVCTL_ENDPOINTS", String.join(",", endpoints));
-        all.put("KVCTL_CONTEXT", ""); // Its settings are in the other variables by now.
+        all.put("KVCTL_CONTEXT", ""); // The other variables hold the context's settings.
         all.put("KVCTL_TIMEOUT", timeout.toMillis() + "ms");
         all.put("KVCTL_OUTPUT", format.name());
         all.put("KVCTL_KEYSPACE", keyspace);
@@ -315,11 +306,13 @@ public final class GlobalOptions {
     }
 
     /**
-     * The consistency level that the options ask for, if any.
+     * The timeout, keyspace and consistency level of a command's requests.
      *
      * @param used the options that the command uses; others may have a value from the environment
+     * @throws IllegalArgumentException if the options are invalid
      */
-    Optional<Consistency> consistency(Set<SharedOption> used) {
+    RequestOptions requestOptions(Set<SharedOption> used) {
+        var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
         var at = revision.filter(_ -> used.contains(SharedOption.REVISION));
         var within = maxStaleness.filter(_ -> used.contains(SharedOption.MAX_STALENESS));
         if (at.isPresent() && within.isPresent()) {
@@ -328,33 +321,20 @@ public final class GlobalOptions {
         var plain = level.filter(_ -> used.contains(SharedOption.CONSISTENCY));
         return at.map(Consistency::atRevision)
                 .or(() -> within.map(Consistency::bounded))
-                .or(() -> plain.map(Level::consistency));
+                .or(() -> plain.map(Level::consistency))
+                .map(options::withConsistency)
+                .orElse(options);
     }
 
-    /** Opens a client with the options that a command uses. */
-    KvClient client(
-            CommandSpec spec,
-            Set<SharedOption> used,
-            Clients clients,
-            Transport transport,
-            Batching batching,
-            Streams streams) {
+    /** How a command's client connects. An endpoint that is a URL is an illegal argument. */
+    Clients.Settings settings(Transport transport, Batching batching) {
         for (String endpoint : endpoints) {
             if (!endpoint.contains("://")) continue;
             String address = endpoint.replaceFirst(".*://", "");
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new IllegalArgumentException(
                     "write endpoints as host:port: " + address + " instead of " + endpoint);
         }
-        try {
-            var plain = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
-            var options = consistency(used).map(plain::withConsistency).orElse(plain);
-            var settings =
-                    new Clients.Settings(
-                            List.copyOf(endpoints), tlsDirectory, login, transport, batching);
-            return clients.open(settings, options, streams);
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
-        }
+        return new Clients.Settings(
+                List.copyOf(endpoints), tlsDirectory, login, transport, batching);
     }
 }

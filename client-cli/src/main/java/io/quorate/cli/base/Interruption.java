@@ -16,11 +16,11 @@ public final class Interruption {
     /** The exit code of a command that was interrupted and changed nothing: 128 + SIGINT. */
     public static final int EXIT_CODE = 130;
 
-    /** How long a command may take to end and to print, unless it asks for more. */
+    /** The default grace period: how long a cancelled command has to print its outcome. */
     private static final Duration GRACE_DEFAULT = Duration.ofSeconds(3);
 
     private final BooleanSupplier readerGone;
-    private final CountDownLatch processEnds = new CountDownLatch(1);
+
     private final CountDownLatch requested = new CountDownLatch(1);
     private Runnable canceller = () -> {};
     private Duration grace = GRACE_DEFAULT;
@@ -39,7 +39,7 @@ public final class Interruption {
         this.readerGone = readerGone;
     }
 
-    /** Ends the running command also when nobody reads its output any more. */
+    /** Cancels the running command when the reader of its output closes the pipe. */
     public void interruptWhenReaderExits() {
         Thread.ofPlatform().daemon().name("reader").start(this::awaitReaderGone);
     }
@@ -52,17 +52,17 @@ public final class Interruption {
         interrupt();
     }
 
-    /** The exit code of a command that only prints, after it was interrupted. */
+    /** The exit code of a cancelled command that only prints, such as {@code kvctl watch}. */
     public synchronized int exitCodeOfPrinting() {
         return isUnread ? ExitCode.BROKEN_STREAM : ExitCode.DONE;
     }
 
-    /** Sets how to end the running command. */
+    /** Sets the action that cancels the running command. */
     public void onInterrupt(Runnable end) {
         onInterrupt(end, GRACE_DEFAULT);
     }
 
-    /** Sets how to end the running command, and how long that may take. */
+    /** Sets the action that cancels the running command, and the grace period that it needs. */
     public synchronized void onInterrupt(Runnable end, Duration needs) {
         canceller = end;
         grace = needs;
@@ -99,13 +99,13 @@ public final class Interruption {
     }
 
     /**
-     * Ends the running command when the process ends, and waits until the main thread halts the
-     * process.
+     * The shutdown hook. Cancels the running command, and delays the exit of the JVM by the grace
+     * period, in which the main thread prints the outcome and halts the process.
      */
     public void onShutdown() {
         interrupt();
         try {
-            if (processEnds.await(graceMillis(), TimeUnit.MILLISECONDS)) return;
+            Thread.sleep(graceMillis());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,7 @@
 package io.quorate.cli.base;
 
+import io.quorate.cli.output.Text;
+
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -7,7 +9,6 @@ import picocli.CommandLine.ParseResult;
 
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -21,6 +22,7 @@ import java.util.TreeSet;
  * mislead nobody.
  */
 public enum SharedOption {
+    // Every request uses the options from ENDPOINTS to OUTPUT.
     ENDPOINTS,
     CONTEXT,
     TLS_DIR,
@@ -34,34 +36,15 @@ public enum SharedOption {
     REVISION,
     MAX_STALENESS;
 
-    /**
-     * A command that says which shared options it uses. kvctl asks after it has parsed the command
-     * line.
-     */
-    public interface User {
-
-        /** The options that make a difference to the command. */
-        Set<SharedOption> uses();
-    }
-
     /** The options that every request to a member uses, plus the given ones. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
-        var all =
-                EnumSet.of(
-                        ENDPOINTS,
-                        CONTEXT,
-                        TLS_DIR,
-                        USER,
-                        PASSWORD_FILE,
-                        KEY_FILE,
-                        TIMEOUT,
-                        OUTPUT);
+        var all = EnumSet.range(ENDPOINTS, OUTPUT);
         all.addAll(List.of(more));
         return all;
     }
 
     private String flag() {
-        return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return "--" + Text.lowerCase(this).replace('_', '-');
     }
 
     /**
@@ -82,7 +65,8 @@ public enum SharedOption {
             if (anywhere != OUTPUT) given.remove(anywhere.flag());
         }
         CommandSpec command = last.commandSpec();
-        if (last.isUsageHelpRequested() || !(command.userObject() instanceof User user)) return;
+        if (last.isUsageHelpRequested()) return;
+        if (!(command.userObject() instanceof KvctlCommand user)) return;
         for (SharedOption option : values()) {
             if (user.uses().contains(option) || !given.contains(option.flag())) continue;
             throw new ParameterException(
@@ -92,7 +76,7 @@ public enum SharedOption {
 
     /** Hides the options that a command does not use from its help. */
     public static void hideUnused(CommandSpec command) {
-        if (!(command.userObject() instanceof User user)) return;
+        if (!(command.userObject() instanceof KvctlCommand user)) return;
         for (SharedOption each : values()) {
             OptionSpec option = command.findOption(each.flag());
             if (user.uses().contains(each) || option == null || option.hidden()) continue;

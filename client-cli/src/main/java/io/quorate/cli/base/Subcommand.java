@@ -11,27 +11,19 @@ import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** A subcommand that speaks to the cluster. */
-public abstract class Subcommand implements Callable<Integer>, SharedOption.User {
+/** A command that calls the cluster. It opens a client, and runs with it. */
+public abstract class Subcommand extends KvctlCommand {
 
     /** How often {@link #pollUntil} checks its condition. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    @Spec private CommandSpec spec;
-
-    @ParentCommand private Object parent;
 
     /**
      * Does the command's work.
@@ -65,45 +57,21 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         return client.with(client.options().withQuorum(quorum()));
     }
 
-    private CommandContext context() {
-        return parent instanceof CommandGroup group ? group.context() : (CommandContext) parent;
-    }
-
     @Override
     public final Integer call() throws IOException {
         LibraryLogs.silence();
-        Clients clients = context().clients();
-        KvClient client =
-                globals()
-                        .client(
-                                spec,
-                                uses(),
-                                clients,
-                                transport(),
-                                batching(),
-                                context().streams());
-        context().interruption().onInterrupt(() -> clients.abort(client));
-        int code = run(withQuorum(client), context().streams());
-        context().streams().flush();
+        Clients clients = context().clients;
+        KvClient client = orUsageError(this::openClient);
+        interruption().onInterrupt(() -> clients.abort(client));
+        int code = run(withQuorum(client), streams());
+        streams().flush();
         clients.release(client);
         return code;
     }
 
-    public final GlobalOptions globals() {
-        return context().globals();
-    }
-
-    public final CommandSpec spec() {
-        return spec;
-    }
-
-    public final Interruption interruption() {
-        return context().interruption();
-    }
-
-    /** An error in the command line. */
-    public final ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
+    private KvClient openClient() {
+        Clients.Settings settings = globals().settings(transport(), batching());
+        return context().clients.open(settings, globals().requestOptions(uses()), streams());
     }
 
     /** Refuses the value of an option unless it is from {@code min} to {@code max}. */
@@ -117,43 +85,42 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         if (values.isEmpty() && isGiven(option)) throw usageError(option + " names nothing");
     }
 
-    /** Refuses options that have no effect on what the command is asked to do. */
+    /** Throws a usage error "OPTION has no effect TASK" if one of the options is given. */
     public final void rejectOptions(String task, String... options) {
         for (String option : options) {
-            if (!spec.commandLine().getParseResult().hasMatchedOption(option)) continue;
+            if (!spec().commandLine().getParseResult().hasMatchedOption(option)) continue;
             throw usageError(option + " has no effect " + task);
         }
     }
 
-    /** Says on standard error why kvctl itself gave up, in the format that was asked for. */
-    public final void printError(String reason, String why, Streams streams) {
-        printError(reason, Outcome.NOT_DONE, why, streams);
+    /** Prints an error that kvctl itself has found, and after which nothing was changed. */
+    public final void printError(String reason, String why) {
+        printError(reason, Outcome.NOT_DONE, why);
     }
 
     /** Prints an error with the given outcome on standard error, in the requested format. */
-    public final void printError(String reason, Outcome outcome, String why, Streams streams) {
-        String verb = spec.qualifiedName().replaceFirst("^kvctl ", "");
-        String line =
-                wantsJson()
-                        ? ErrorMessages.json(verb, reason, outcome, why, LeaderHint.NONE)
-                        : "kvctl " + verb + ": " + why + ".";
-        streams.err().println(line);
+    public final void printError(String reason, Outcome outcome, String why) {
+        if (wantsJson())
+            streams()
+                    .error(ErrorMessages.json(verb(spec()), reason, outcome, why, LeaderHint.NONE));
+        else printNote(why + ".");
+    }
+
+    /** A command's name in error messages, such as "lease grant". */
+    public static String verb(CommandSpec command) {
+        return command.qualifiedName().replaceFirst("^kvctl ", "");
     }
 
     /** Whether a shared option is on the command line, before or after the command's name. */
     public final boolean isGiven(String option) {
-        for (CommandSpec each = spec; each != null; each = each.parent()) {
+        for (CommandSpec each = spec(); each != null; each = each.parent()) {
             if (each.commandLine().getParseResult().hasMatchedOption(option)) return true;
         }
         return false;
     }
 
-    public final boolean wantsJson() {
-        return globals().json();
-    }
-
     public final boolean wasInterrupted() {
-        return context().interruption().isInterrupted();
+        return interruption().isInterrupted();
     }
 
     /**

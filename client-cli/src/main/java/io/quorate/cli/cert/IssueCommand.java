@@ -1,17 +1,11 @@
 package io.quorate.cli.cert;
 
-import io.quorate.cli.base.CommandContext;
-import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,10 +17,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** A command that issues certificates. It writes nothing before it has checked all names. */
-abstract class IssueCommand implements Callable<Integer>, SharedOption.User {
+abstract class IssueCommand extends KvctlCommand {
 
     /** The default cluster name, the same as kvd's. */
     static final String CLUSTER = "quorate";
@@ -36,10 +29,6 @@ abstract class IssueCommand implements Callable<Integer>, SharedOption.User {
                     + " between them. Also name a load balancer.";
 
     private static final int DAYS_MAX = 3650;
-
-    @Spec private CommandSpec spec;
-
-    @ParentCommand private CommandGroup parent;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "The directory of the CA.")
     private Path path;
@@ -81,36 +70,25 @@ abstract class IssueCommand implements Callable<Integer>, SharedOption.User {
     public final Integer call() throws IOException {
         List<String> written;
         try {
-            written = issue(checkedSubjects());
+            written = issue(orUsageError(this::checkedSubjects));
         } catch (GeneralSecurityException failed) {
             throw new IOException(path + ": " + failed.getMessage(), failed);
         }
-        CommandContext context = parent.context();
-        if (context.globals().json()) {
-            var json = new Json().object().field("directories", written);
-            context.streams().line(json.end().toString());
-        } else {
-            for (String directory : written) context.streams().line("wrote " + directory);
-        }
+        if (wantsJson()) return printJson(json -> json.field("directories", written));
+        for (String directory : written) streams().line("wrote " + directory);
         return ExitCode.DONE;
     }
 
     private List<Subject> checkedSubjects() {
-        try {
-            if (days < 1 || days > DAYS_MAX) {
-                throw new IllegalArgumentException("--days is from 1 to " + DAYS_MAX);
-            }
-            cluster.ifPresent(Subject::checked);
-            List<Subject> subjects = subjects();
-            Set<String> taken = new HashSet<>(CertificateDirectory.OWN_FILES);
-            for (Subject subject : subjects) {
-                if (taken.add(subject.name())) continue;
-                throw new IllegalArgumentException("the name '" + subject.name() + "' is taken");
-            }
-            return subjects;
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+        if (days < 1 || days > DAYS_MAX) throw usageError("--days is from 1 to " + DAYS_MAX);
+        cluster.ifPresent(Subject::checked);
+        List<Subject> subjects = subjects();
+        Set<String> taken = new HashSet<>(CertificateDirectory.OWN_FILES);
+        for (Subject subject : subjects) {
+            if (!taken.add(subject.name()))
+                throw usageError("the name '" + subject.name() + "' is taken");
         }
+        return subjects;
     }
 
     private List<String> issue(List<Subject> subjects)

@@ -30,10 +30,7 @@ abstract class GroupScopedCommand extends Subcommand {
             run(group, client.inGroup(number), streams);
             return ExitCode.DONE;
         }
-        printError(
-                "NO_GROUP",
-                "there is no consensus group " + name + ". See 'kvctl group list'",
-                streams);
+        printError("NO_GROUP", "there is no consensus group " + name + ". See 'kvctl group list'");
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 }

@@ -60,8 +60,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                     "CHANGE_IN_PROGRESS",
                     "the replicas of "
                             + keyspace.name()
-                            + " are still changing; nothing was changed",
-                    streams);
+                            + " are still changing; nothing was changed");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
         List<RebalancePlan.Move> plan = RebalancePlan.of(rings, zones);

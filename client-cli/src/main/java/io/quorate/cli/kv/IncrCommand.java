@@ -99,7 +99,7 @@ public final class IncrCommand extends WriteCommand {
             LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_NANOS_MAX));
         } while (System.nanoTime() - deadline < 0);
         String why = "the key kept changing or was about to expire; nothing was changed. Try again";
-        printError("DEADLINE_PASSED", why, streams);
+        printError("DEADLINE_PASSED", why);
         return ExitCode.UNREACHABLE;
     }
 
@@ -154,7 +154,7 @@ public final class IncrCommand extends WriteCommand {
     }
 
     private int reject(String reason, String why, Streams streams) {
-        printError(reason, why + "; nothing was changed", streams);
+        printError(reason, why + "; nothing was changed");
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 }

@@ -125,7 +125,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         } catch (DoneException why) {
             if (txn.compares().isEmpty()) throw why;
             String facts = "it is unknown whether the condition held; read the keys";
-            printError(ErrorMessages.reasonName(why.reason()), Outcome.UNKNOWN, facts, streams);
+            printError(ErrorMessages.reasonName(why.reason()), Outcome.UNKNOWN, facts);
             return Optional.empty();
         }
     }

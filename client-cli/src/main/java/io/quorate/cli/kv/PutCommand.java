@@ -1,6 +1,5 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.base.WriteQuorumOptions;
@@ -99,7 +98,6 @@ public final class PutCommand extends WriteCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Delete the key after this time, unless it is put again: 1s to 720h.")
     private Optional<Duration> ttl;
 
@@ -192,7 +190,7 @@ public final class PutCommand extends WriteCommand {
                                 + found.getFirst().modRevision()
                                 + " wrote it last";
         String why = "the key '" + Text.escaped(put.key()) + "' " + state;
-        printError("COMPARE_FAILED", why + "; nothing was stored", streams);
+        printError("COMPARE_FAILED", why + "; nothing was stored");
         return ExitCode.COMPARE_FAILED;
     }
 

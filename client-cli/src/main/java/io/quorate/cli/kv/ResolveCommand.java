@@ -1,6 +1,5 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
@@ -47,7 +46,6 @@ public final class ResolveCommand extends KvCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Delete the value after this time: 1s to 720h.")
     private Optional<Duration> ttl;
 

@@ -1,6 +1,5 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Kv;
@@ -32,7 +31,6 @@ public final class SetAddCommand extends ElementsCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Remove them after this time, unless they are added again: 1s to 720h.")
     private Optional<Duration> ttl;
 

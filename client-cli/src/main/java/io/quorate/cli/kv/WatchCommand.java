@@ -1,6 +1,5 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
@@ -96,7 +95,6 @@ public final class WatchCommand extends Subcommand {
     @Option(
             names = "--progress",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description =
                     "While nothing changes, print a line 'R PROGRESS' at least this often: all"
                             + " changes up to revision R have been printed.")
@@ -171,7 +169,7 @@ public final class WatchCommand extends Subcommand {
 
     private int reportTimeout(Streams streams) {
         String why = missing + " of " + count.orElseThrow() + " changes did not come in time";
-        printError("DEADLINE_PASSED", why, streams);
+        printError("DEADLINE_PASSED", why);
         return ExitCode.UNREACHABLE;
     }
 

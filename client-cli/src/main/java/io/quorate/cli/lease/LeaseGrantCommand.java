@@ -1,6 +1,5 @@
 package io.quorate.cli.lease;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.output.ExitCode;
@@ -24,7 +23,6 @@ final class LeaseGrantCommand extends KeyspaceScopedCommand {
     @Parameters(
             index = "0",
             paramLabel = "TTL",
-            converter = DurationConverter.class,
             description = "How long the lease lasts if nobody renews it: 1s to 720h.")
     private Duration ttl;
 

@@ -1,6 +1,5 @@
 package io.quorate.cli.lock;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
@@ -80,7 +79,6 @@ public final class ElectCommand extends Subcommand {
             names = "--ttl",
             paramLabel = "TIME",
             defaultValue = "15s",
-            converter = DurationConverter.class,
             description =
                     "With VALUE: how long others wait for a new election if this kvctl dies."
                             + " Default: 15s")

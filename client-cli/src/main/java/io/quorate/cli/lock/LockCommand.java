@@ -1,6 +1,5 @@
 package io.quorate.cli.lock;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
@@ -61,14 +60,12 @@ public final class LockCommand extends Subcommand {
             names = "--ttl",
             paramLabel = "TIME",
             defaultValue = "15s",
-            converter = DurationConverter.class,
             description = "How long the lock stays taken if kvctl dies. Default: ${DEFAULT-VALUE}")
     private Duration ttl;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "How long to wait for the lock. Default: without limit")
     private Optional<Duration> waitLimit;
 
@@ -76,7 +73,6 @@ public final class LockCommand extends Subcommand {
             names = "--grace",
             paramLabel = "TIME",
             defaultValue = "5s",
-            converter = DurationConverter.class,
             description =
                     "If the lock is lost: how long COMMAND may take to end by itself. Default:"
                             + " ${DEFAULT-VALUE}")

@@ -55,13 +55,12 @@ public final class RewindCommand extends MoveCommand {
         if (!isGiven("--prefix")) throw usageError("give --prefix; for all keys, --prefix ''");
         Keyspace keyspace = client.keyspaces().describe(keyspace()).keyspace();
         if (keyspace.ring().isPresent())
-            return refuse(
-                    "UNSUPPORTED", "a quorum keyspace has no history: restore a backup", streams);
+            return refuse("UNSUPPORTED", "a quorum keyspace has no history: restore a backup");
         // Refuse a revision from before the keyspace was created. Only group 1 has such revisions;
         // any other group is created together with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
-            return refuse("KEYSPACE_NOT_FOUND", why + "; nothing was changed", streams);
+            return refuse("KEYSPACE_NOT_FOUND", why + "; nothing was changed");
         }
         long latest =
                 client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
@@ -70,13 +69,13 @@ public final class RewindCommand extends MoveCommand {
                         .revision();
         if (revision > latest) {
             String why = "the newest revision is " + latest;
-            return refuse("FUTURE_REVISION", why + "; nothing was changed", streams);
+            return refuse("FUTURE_REVISION", why + "; nothing was changed");
         }
         return rewind(client, new Rewind.Span(prefix(), latest, revision), streams);
     }
 
-    private int refuse(String reason, String why, Streams streams) {
-        printError(reason, why, streams);
+    private int refuse(String reason, String why) {
+        printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 

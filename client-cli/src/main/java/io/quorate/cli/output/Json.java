@@ -18,9 +18,11 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * Writes one JSON object, field by field, in the order of the calls. A call that would break the
@@ -44,6 +46,24 @@ public final class Json {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+    }
+
+    /** The text of an object with the fields that {@code fields} writes. */
+    public static String of(Consumer<Json> fields) {
+        Json json = new Json().object();
+        fields.accept(json);
+        return json.end().toString();
+    }
+
+    /** Writes a list with an object for each item. {@code fields} writes that object's fields. */
+    public <T> Json objects(String name, Collection<T> items, Consumer<T> fields) {
+        list(name);
+        for (T item : items) {
+            object();
+            fields.accept(item);
+            end();
+        }
+        return endList();
     }
 
     /** Begins the root object, or an object in a list. */

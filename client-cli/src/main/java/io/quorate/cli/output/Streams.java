@@ -98,6 +98,11 @@ public record Streams(
         write((text + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Writes a line of text to standard error. */
+    public void error(String text) {
+        err.println(text);
+    }
+
     /** Writes bytes to standard output. */
     public void write(byte[] bytes) throws BrokenStream {
         try {

@@ -29,6 +29,11 @@ public final class Table {
         rows.add(new Row(Tone.PLAIN, List.of(titles)));
     }
 
+    /** Adds a row without colour. */
+    public void row(String... cells) {
+        row(Tone.PLAIN, cells);
+    }
+
     /** Adds a row. If it has fewer cells than columns, the last cell spans the rest. */
     public void row(Tone tone, String... cells) {
         rows.add(new Row(tone, List.of(cells)));

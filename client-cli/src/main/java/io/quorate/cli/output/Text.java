@@ -1,11 +1,12 @@
 package io.quorate.cli.output;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.client.Bytes;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Bytes as one line of text. */
+/** Formats keys, values and names as text that stays on one line. */
 public final class Text {
 
     private Text() {}
@@ -18,6 +19,16 @@ public final class Text {
         return bytes.text().map(Text::escapedText).orElseGet(() -> escapedBytes(bytes));
     }
 
+    /** A key and its value as one line, both escaped, with a tab between them. */
+    public static String pair(Bytes key, Bytes value) {
+        return escaped(key) + "\t" + escaped(value);
+    }
+
+    /** The name of an enum constant as kvctl prints it. */
+    public static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
     /** Bytes as one word of a command line, for bash and for 'kvctl shell'. */
     public static String word(Bytes bytes) {
         String text = escaped(bytes);
@@ -28,13 +39,10 @@ public final class Text {
 
     private static String escapedText(String text) {
         var line = new StringBuilder(text.length());
-        text.codePoints()
-                .forEach(
-                        c -> {
-                            boolean plain = !Character.isISOControl(c) && c != '\\' && !isFormat(c);
-                            if (plain) line.appendCodePoint(c);
-                            else appendEscaped(line, new String(Character.toChars(c)));
-                        });
+        for (int c : text.codePoints().toArray()) {
+            if (!Character.isISOControl(c) && c != '\\' && !isFormat(c)) line.appendCodePoint(c);
+            else for (byte b : Character.toString(c).getBytes(UTF_8)) appendEscaped(line, b);
+        }
         return line.toString();
     }
 
@@ -43,10 +51,6 @@ public final class Text {
         return type == Character.FORMAT
                 || type == Character.LINE_SEPARATOR
                 || type == Character.PARAGRAPH_SEPARATOR;
-    }
-
-    private static void appendEscaped(StringBuilder line, String character) {
-        for (byte b : character.getBytes(StandardCharsets.UTF_8)) appendEscaped(line, b);
     }
 
     private static void appendEscaped(StringBuilder line, byte b) {

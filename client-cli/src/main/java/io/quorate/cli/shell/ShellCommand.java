@@ -1,8 +1,8 @@
 package io.quorate.cli.shell;
 
 import io.quorate.cli.base.Clients;
-import io.quorate.cli.base.CommandContext;
 import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.base.LibraryLogs;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.output.ExitCode;
@@ -15,7 +15,6 @@ import org.jline.terminal.TerminalBuilder;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +24,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 @Command(
@@ -50,9 +48,7 @@ import java.util.function.Function;
             "  kvctl --endpoints 10.0.0.1:7101 -o json shell",
             "  kvctl shell --exit-on-failure < commands"
         })
-public final class ShellCommand implements Callable<Integer>, SharedOption.User {
-
-    @ParentCommand private CommandContext context;
+public final class ShellCommand extends KvctlCommand {
 
     @Option(
             names = "--history",
@@ -87,22 +83,22 @@ public final class ShellCommand implements Callable<Integer>, SharedOption.User 
 
     @Override
     public Integer call() throws IOException {
-        Streams streams = context.streams();
+
         var onFailure = exitOnFailure ? Shell.OnFailure.ENDS : Shell.OnFailure.GOES_ON;
-        Map<String, String> defaults = context.globals().environment();
+        Map<String, String> defaults = globals().environment();
         try (var clients = new Clients.Pooled()) {
-            var shell = new Shell(runner, streams, defaults, clients, onFailure);
-            return streams.isInteractive() ? interactive(shell) : script(shell);
+            var shell = new Shell(runner, streams(), defaults, clients, onFailure);
+            return streams().isInteractive() ? interactive(shell) : script(shell);
         }
     }
 
     private int script(Shell shell) throws IOException {
-        var script = new ShellScript(context.streams().in(), context.interruption());
+        var script = new ShellScript(streams().in(), interruption());
         int code = shell.run(script);
-        if (context.interruption().isInterrupted()) return interrupted(script.line(), code);
+        if (interruption().isInterrupted()) return interrupted(script.line(), code);
         if (exitOnFailure && code != ExitCode.DONE) {
-            String where = "kvctl shell: line " + script.line() + " ended with exit code " + code;
-            context.streams().err().println(where + "; the lines after it were not run.");
+            String where = "line " + script.line() + " ended with exit code " + code;
+            printNote(where + "; the lines after it were not run.");
         }
         return code;
     }
@@ -116,7 +112,7 @@ public final class ShellCommand implements Callable<Integer>, SharedOption.User 
      */
     private int interrupted(int lines, int code) {
         String skipped = lines == 0 ? "no line" : "no line after line " + lines;
-        context.streams().err().println("kvctl shell: interrupted; " + skipped + " was run.");
+        printNote("interrupted; " + skipped + " was run.");
         if (code != ExitCode.DONE && code != Interruption.EXIT_CODE) return code;
         int ended = code == ExitCode.DONE ? lines : lines - 1;
         return ended == 0 ? Interruption.EXIT_CODE : ExitCode.OUTCOME_UNKNOWN;
@@ -126,7 +122,7 @@ public final class ShellCommand implements Callable<Integer>, SharedOption.User 
         LibraryLogs.silence();
         try (Terminal terminal =
                 TerminalBuilder.builder().name("kvctl").system(true).nativeSignals(true).build()) {
-            var commands = commandTree.apply(context.streams()).getCommandSpec();
+            var commands = commandTree.apply(streams()).getCommandSpec();
             return shell.run(new ShellPrompt(terminal, commands, history, historyFile()));
         }
     }
@@ -134,7 +130,7 @@ public final class ShellCommand implements Callable<Integer>, SharedOption.User 
     /** The history file, which only its owner can read. Empty if there is no place for it. */
     private Optional<Path> historyFile() {
         if (history == ShellPrompt.History.none) return Optional.empty();
-        Map<String, String> environment = context.streams().environment();
+        Map<String, String> environment = streams().environment();
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         String home = environment.getOrDefault("HOME", "");
         if (state.isEmpty() && home.isEmpty()) return Optional.empty();
@@ -142,8 +138,7 @@ public final class ShellCommand implements Callable<Integer>, SharedOption.User 
         try {
             return Optional.of(historyFile(base.resolve("quorate")));
         } catch (IOException readOnly) {
-            String why = FileErrors.message(readOnly);
-            context.streams().err().println("kvctl shell: the history is not saved: " + why + ".");
+            printNote("the history is not saved: " + FileErrors.message(readOnly) + ".");
             return Optional.empty();
         }
     }

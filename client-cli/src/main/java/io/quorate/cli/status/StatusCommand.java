@@ -65,7 +65,7 @@ public final class StatusCommand extends Subcommand {
         else print(cluster, groups, streams);
         if (health.isPresent() && !health.get().serves()) {
             streams.flush();
-            printError("UNAVAILABLE", health.get().summary(), streams);
+            printError("UNAVAILABLE", health.get().summary());
             return ExitCode.UNREACHABLE;
         }
         if (cluster.anyResponded()) return ExitCode.DONE;

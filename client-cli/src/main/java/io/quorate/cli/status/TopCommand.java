@@ -2,7 +2,6 @@ package io.quorate.cli.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
@@ -46,7 +45,6 @@ public final class TopCommand extends Subcommand {
             names = "--interval",
             paramLabel = "TIME",
             defaultValue = "1s",
-            converter = DurationConverter.class,
             description =
                     "The time between two refreshes, at least 100ms. Default: ${DEFAULT-VALUE}")
     private Duration interval;
