@@ -5,25 +5,19 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.Grant;
 import io.quorate.client.Keys;
-import io.quorate.client.Right;
 
-import java.util.Locale;
-
-/** Shows grants. */
+/** Formats the grants of a role as text and as JSON. */
 final class GrantFormatter {
 
     private GrantFormatter() {}
 
-    static String name(Right right) {
-        return right.name().toLowerCase(Locale.ROOT);
-    }
-
     /** The grant as arguments of 'kvctl role revoke'. Keys are escaped to stay on one line. */
     static String words(Grant grant) {
-        if (!grant.right().isOfKeys()) return name(grant.right());
-        return name(grant.right())
+        if (!grant.right().isOfKeys()) return Text.lowerCase(grant.right());
+        String keyspace = Text.word(Bytes.utf8(grant.keyspace()));
+        return Text.lowerCase(grant.right())
                 + " --keyspace "
-                + Text.word(Bytes.utf8(grant.keyspace()))
+                + keyspace
                 + " "
                 + words(grant.keys());
     }
@@ -39,17 +33,14 @@ final class GrantFormatter {
         };
     }
 
-    /** Writes a grant as an element of the open list. */
-    static void write(Grant grant, Json json) {
-        json.object().field("right", name(grant.right()));
-        if (grant.right().isOfKeys()) {
-            json.field("keyspace", grant.keyspace());
-            switch (grant.keys()) {
-                case Keys.One(Bytes key) -> json.field("key", key);
-                case Keys.Range(Bytes start, Bytes end) ->
-                        json.field("start", start).field("end", end);
-            }
+    /** Writes a grant as fields of the open object. */
+    static void fields(Json json, Grant grant) {
+        json.field("right", Text.lowerCase(grant.right()));
+        if (!grant.right().isOfKeys()) return;
+        json.field("keyspace", grant.keyspace());
+        switch (grant.keys()) {
+            case Keys.One(Bytes key) -> json.field("key", key);
+            case Keys.Range(Bytes start, Bytes end) -> json.field("start", start).field("end", end);
         }
-        json.end();
     }
 }

@@ -2,13 +2,11 @@ package io.quorate.cli.auth;
 
 import io.quorate.cli.base.KeyRangeOptions;
 import io.quorate.cli.base.SharedOption;
-import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
 import io.quorate.client.AccountsResult;
 import io.quorate.client.Grant;
 import io.quorate.client.Keys;
-import io.quorate.client.KvClient;
 import io.quorate.client.Right;
-import io.quorate.client.Roles;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -18,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /** The base of the commands that grant rights to a role or revoke them. */
 abstract class GrantsCommand extends AccountsCommand {
@@ -26,7 +25,7 @@ abstract class GrantsCommand extends AccountsCommand {
             Arrays.stream(Right.values()).filter(right -> right != Right.OTHER).toList();
 
     @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
-    private String role;
+    String role;
 
     @Parameters(
             index = "1",
@@ -45,28 +44,20 @@ abstract class GrantsCommand extends AccountsCommand {
 
     @Mixin private KeyRangeOptions range;
 
-    /** Makes the change. */
-    abstract AccountsResult change(Roles roles, String role, List<Grant> grants);
-
-    /** The word between the role and each grant in the result. */
-    abstract String verb();
-
     @Override
     public final Set<SharedOption> uses() {
         return SharedOption.ofRequests(SharedOption.KEYSPACE);
     }
 
-    @Override
-    protected final int run(KvClient client, Streams streams) throws IOException {
-        List<Grant> grants = grants();
-        List<String> lines =
-                grants.stream()
-                        .map(grant -> role + " " + verb() + " " + GrantFormatter.words(grant))
-                        .toList();
-        return print(change(client.roles(), role, grants), String.join("\n", lines), streams);
+    /** Prints a line "ROLE VERB GRANT" for each grant. */
+    final int report(AccountsResult result, String verb, List<Grant> grants) throws IOException {
+        var lines = new StringJoiner("\n");
+        for (Grant grant : grants) lines.add(role + " " + verb + " " + GrantFormatter.words(grant));
+        return report(result, lines.toString());
     }
 
-    private List<Grant> grants() {
+    /** The grants that the command line names. */
+    final List<Grant> grants() {
         List<Right> named =
                 Arrays.stream(rights.split(",", -1)).map(this::right).distinct().toList();
         Optional<Keys> keys = range.keys(key);
@@ -74,15 +65,10 @@ abstract class GrantsCommand extends AccountsCommand {
                 && (keys.isPresent() || isGiven("--keyspace"))) {
             throw usageError("only read, write and lock are limited to keys or to a keyspace");
         }
+        String keyspace = globals().keyspace();
+        Keys scope = keys.orElse(Grant.ALL_KEYS);
         return named.stream()
-                .map(
-                        right ->
-                                right.isOfKeys()
-                                        ? Grant.of(
-                                                right,
-                                                globals().keyspace(),
-                                                keys.orElse(Grant.ALL_KEYS))
-                                        : Grant.of(right))
+                .map(right -> right.isOfKeys() ? Grant.of(right, keyspace, scope) : Grant.of(right))
                 .toList();
     }
 
@@ -91,9 +77,6 @@ abstract class GrantsCommand extends AccountsCommand {
             if (right.name().equalsIgnoreCase(name)) return right;
         }
         throw usageError(
-                "'"
-                        + name
-                        + "' is not one of "
-                        + RIGHTS.stream().map(GrantFormatter::name).toList());
+                "'" + name + "' is not one of " + RIGHTS.stream().map(Text::lowerCase).toList());
     }
 }

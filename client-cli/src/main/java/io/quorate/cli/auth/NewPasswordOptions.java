@@ -25,19 +25,15 @@ final class NewPasswordOptions {
             description = "The user has no password, only API keys or certificates.")
     private boolean isNone;
 
-    /** The password, which is empty for none. */
-    String read(String user, Subcommand command, Streams streams) {
+    /** Reads the new password from the file or the terminal. Empty with {@code --no-password}. */
+    String read(String user, Subcommand command) {
         if (isNone && file.isPresent())
             throw command.usageError("give either --new-password-file or --no-password");
         if (isNone) return "";
-        try {
-            String password = file.map(SecretFiles::password).orElseGet(() -> typed(user, streams));
-            if (password.contains("\n"))
-                throw new IllegalArgumentException(file.orElseThrow() + " has more than one line");
-            return password;
-        } catch (IllegalArgumentException wrong) {
-            throw command.usageError(wrong.getMessage());
-        }
+        if (file.isEmpty()) return command.orUsageError(() -> typed(user, command.streams()));
+        String password = command.orUsageError(() -> SecretFiles.password(file.get()));
+        if (!password.contains("\n")) return password;
+        throw command.usageError(file.get() + " has more than one line");
     }
 
     private static String typed(String user, Streams streams) {

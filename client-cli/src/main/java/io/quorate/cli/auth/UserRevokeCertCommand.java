@@ -41,8 +41,7 @@ final class UserRevokeCertCommand extends AccountsCommand {
         String digits = certificate.replace(":", "").toLowerCase(Locale.ROOT);
         String fingerprint =
                 digits.matches("[0-9a-f]{64}") ? digits : fingerprint(Path.of(certificate));
-        return print(
-                client.users().revokeCertificate(fingerprint), "revoked " + fingerprint, streams);
+        return report(client.users().revokeCertificate(fingerprint), "revoked " + fingerprint);
     }
 
     private String fingerprint(Path file) throws IOException {

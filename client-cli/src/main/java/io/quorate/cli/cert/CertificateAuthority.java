@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * Signs the certificates of nodes and users. Bouncy Castle encodes them; keys and signatures are
  * the JDK's.
  */
-final class CertificateAuthority {
+record CertificateAuthority(Credential own) {
 
     private static final Duration VALIDITY = Duration.ofDays(3653);
 
@@ -52,12 +52,6 @@ final class CertificateAuthority {
 
     /** A certificate with its private key. */
     record Credential(X509Certificate certificate, PrivateKey key) {}
-
-    private final Credential own;
-
-    CertificateAuthority(Credential own) {
-        this.own = own;
-    }
 
     /** Creates a CA. Its name has a random part, to tell an old and a new CA apart in one file. */
     static Credential selfSigned(String cluster) throws IOException, GeneralSecurityException {
@@ -83,15 +77,12 @@ final class CertificateAuthority {
         var issuer =
                 new JcaX509ExtensionUtils()
                         .createAuthorityKeyIdentifier(own.certificate().getPublicKey());
-        var draft =
-                draft(subject(), name(cluster, subject.name()), keys.getPublic(), validity)
-                        .addExtension(Extension.authorityKeyIdentifier, false, issuer)
-                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
-                        .addExtension(
-                                Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-                        .addExtension(Extension.extendedKeyUsage, false, purposes(subject))
-                        .addExtension(
-                                Extension.subjectAlternativeName, false, names(subject, cluster));
+        var draft = draft(subject(), name(cluster, subject.name()), keys.getPublic(), validity);
+        draft.addExtension(Extension.authorityKeyIdentifier, false, issuer)
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                .addExtension(Extension.extendedKeyUsage, false, purposes(subject))
+                .addExtension(Extension.subjectAlternativeName, false, names(subject, cluster));
         return new Credential(signed(draft, own.key()), keys.getPrivate());
     }
 
@@ -116,16 +107,16 @@ final class CertificateAuthority {
         switch (subject) {
             case Subject.Node node -> {
                 names.add(uri(cluster + "/node/" + node.name()));
-                for (String host : node.hosts()) {
-                    boolean isAddress = Subject.Node.isAddress(host);
-                    names.add(
-                            new GeneralName(
-                                    isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host));
-                }
+                for (String host : node.hosts()) names.add(hostName(host));
             }
             case Subject.User user -> names.add(uri(cluster + "/user/" + user.name()));
         }
         return new GeneralNames(names.toArray(GeneralName[]::new));
+    }
+
+    private static GeneralName hostName(String host) {
+        int kind = Subject.Node.isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName;
+        return new GeneralName(kind, host);
     }
 
     private static GeneralName uri(String rest) {

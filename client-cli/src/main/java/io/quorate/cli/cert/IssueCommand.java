@@ -46,11 +46,7 @@ abstract class IssueCommand extends KvctlCommand {
             description = "How long the certificates are valid. Default: ${DEFAULT-VALUE}")
     private int days;
 
-    /**
-     * Who gets a certificate.
-     *
-     * @throws IllegalArgumentException if a name is wrong
-     */
+    /** The nodes and users to certify. An invalid name is an {@link IllegalArgumentException}. */
     abstract List<Subject> subjects();
 
     /** Checks that no file is replaced by mistake, and creates the CA if the command needs to. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Whom a certificate names. A wrong name is an {@link IllegalArgumentException}. */
+/** The node or user that a certificate names. Parsing throws {@link IllegalArgumentException}. */
 sealed interface Subject {
 
     /** The node and cluster names that kvd accepts, except all dots, as in the directory "..". */
