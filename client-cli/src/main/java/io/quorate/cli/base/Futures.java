@@ -2,8 +2,10 @@ package io.quorate.cli.base;
 
 import io.quorate.client.KvException;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Waits for the client's futures. */
 public final class Futures {
@@ -18,5 +20,12 @@ public final class Futures {
             if (failed.getCause() instanceof KvException why) throw why;
             throw failed;
         }
+    }
+
+    /** Waits for all futures, and returns the results of those that did not fail. */
+    public static <T> List<T> successful(List<CompletableFuture<T>> futures) {
+        return futures.stream()
+                .flatMap(future -> future.handle((result, _) -> Stream.ofNullable(result)).join())
+                .toList();
     }
 }

@@ -1,10 +1,7 @@
 package io.quorate.cli.group;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.base.GlobalOptions;
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 import io.quorate.client.TransferResult;
@@ -38,15 +35,14 @@ public final class TransferLeaderCommand extends Subcommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        streams.line(transfer(client, name, globals()));
-        return ExitCode.DONE;
+        return transfer(this, client, name);
     }
 
-    /** Changes the leader of a client's group, and returns the line to print. */
-    static String transfer(KvClient client, String to, GlobalOptions globals) {
+    /** Changes the leader of the client's group, and prints the new leader. */
+    static int transfer(Subcommand command, KvClient client, String to) throws IOException {
         TransferResult result = Futures.await(client.cluster().transferLeadership(to));
-        if (!globals.json()) return result.leader() + " leads";
-        Json json = new Json().object().field("leader", result.leader());
-        return json.header(result.header()).end().toString();
+        return command.print(
+                result.leader() + " leads",
+                json -> json.field("leader", result.leader()).header(result.header()));
     }
 }

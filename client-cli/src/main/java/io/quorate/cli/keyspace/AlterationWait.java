@@ -2,7 +2,6 @@ package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.QuorumFormatter;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits until a quorum keyspace has finished an alteration, and prints which members it awaits. */
-record AlterationWait(Subcommand command, KvClient client, Streams streams) {
+record AlterationWait(Subcommand command, KvClient client) {
 
     private static final long PAUSE_NANOS = 200_000_000;
 
@@ -29,13 +28,9 @@ record AlterationWait(Subcommand command, KvClient client, Streams streams) {
             LockSupport.parkNanos(PAUSE_NANOS);
             latest = newer(latest);
             List<String> now = latest.keyspace().ring().map(Ring::awaited).orElse(List.of());
+            String note = latest.keyspace().name() + " waits for " + QuorumFormatter.all(now) + ".";
             if (!now.isEmpty() && !now.equals(awaited) && !command.wantsJson())
-                streams.err()
-                        .println(
-                                latest.keyspace().name()
-                                        + " waits for "
-                                        + QuorumFormatter.all(now)
-                                        + ".");
+                command.streams().error(note);
             awaited = now;
         }
         return latest;

@@ -2,7 +2,6 @@ package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.RingOptions;
-import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KeyspaceResult;
@@ -12,7 +11,6 @@ import io.quorate.client.RingAlteration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.List;
@@ -32,10 +30,7 @@ import java.util.Optional;
             "  kvctl keyspace alter carts --copies 5 --wait",
             "  kvctl keyspace alter carts --replicas n1,n2,n4"
         })
-final class KeyspaceAlterCommand extends Subcommand {
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name;
+final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
 
     @Mixin private KeyspaceOptions options;
 
@@ -81,8 +76,8 @@ final class KeyspaceAlterCommand extends Subcommand {
         if (ring.equals(RingAlteration.NONE))
             rejectOptions("without --copies, --r, --w or --replicas", "--wait");
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
-        if (waits) result = new AlterationWait(this, client, streams).until(result);
-        KeyspaceFormatter.print(this, result, streams);
+        if (waits) result = new AlterationWait(this, client).until(result);
+        KeyspaceFormatter.print(this, result);
         return waits && AlterationWait.isUnderWay(result.keyspace())
                 ? Interruption.EXIT_CODE
                 : ExitCode.DONE;

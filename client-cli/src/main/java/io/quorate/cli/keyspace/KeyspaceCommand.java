@@ -1,8 +1,18 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KvClient;
+import io.quorate.client.Ring;
 
 import picocli.CommandLine.Command;
+
+import java.io.IOException;
+import java.util.Optional;
 
 @Command(
         name = "keyspace",
@@ -10,13 +20,13 @@ import picocli.CommandLine.Command;
         description = "Manages keyspaces, which have their own keys and limits.",
         subcommands = {
             KeyspaceCreateCommand.class,
-            KeyspaceListCommand.class,
-            KeyspaceDescribeCommand.class,
+            KeyspaceCommand.ListAll.class,
+            KeyspaceCommand.Describe.class,
             KeyspaceAlterCommand.class,
             KeyspaceRebalanceCommand.class,
             KeyspaceRepairCommand.class,
             KeyspaceRecoverCommand.class,
-            KeyspaceDeleteCommand.class
+            KeyspaceCommand.Delete.class
         },
         footer = {
             "",
@@ -30,4 +40,55 @@ import picocli.CommandLine.Command;
             "  kvctl keyspace describe orders",
             "  kvctl keyspace delete orders"
         })
-public final class KeyspaceCommand extends CommandGroup {}
+public final class KeyspaceCommand extends CommandGroup {
+    @Command(
+            name = "list",
+            description = "Prints the names of all keyspaces, one a line.",
+            footer = {"", "Examples:", "  kvctl keyspace list"})
+    static final class ListAll extends Subcommand {
+
+        @Override
+        protected int run(KvClient client, Streams streams) throws IOException {
+            for (Keyspace keyspace : client.keyspaces().list().keyspaces()) {
+                print(keyspace.name(), json -> KeyspaceFormatter.fields(json, keyspace));
+            }
+            return ExitCode.DONE;
+        }
+    }
+
+    @Command(
+            name = "describe",
+            description = "Shows what a keyspace holds, and its limits.",
+            footer = {"", "Examples:", "  kvctl keyspace describe orders"})
+    static final class Describe extends NamedKeyspaceCommand {
+
+        @Override
+        protected int run(KvClient client, Streams streams) throws IOException {
+            KeyspaceResult result = client.keyspaces().describe(name);
+            KeyspaceFormatter.print(this, result);
+            Optional<Ring> ring = result.keyspace().ring().filter(it -> !it.awaited().isEmpty());
+            if (ring.isEmpty() || wantsJson()) return ExitCode.DONE;
+            String advice =
+                    ring.get().target().isPresent() && ring.get().leaving().isEmpty()
+                            ? "replace them, or alter the keyspace to do without them."
+                            : "see 'kvctl keyspace recover " + name + "'.";
+            streams.line("Start the nodes that it waits for. If they are lost, " + advice);
+            return ExitCode.DONE;
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a keyspace with all its keys.",
+            footer = {"", "Examples:", "  kvctl keyspace delete orders"})
+    static final class Delete extends NamedKeyspaceCommand {
+
+        @Override
+        protected int run(KvClient client, Streams streams) throws IOException {
+            KeyspaceResult result = client.keyspaces().delete(name);
+            long keys = result.keyspace().keys();
+            String text = "deleted, with " + (keys == 1 ? "1 key" : keys + " keys");
+            return print(text, json -> KeyspaceFormatter.fields(json, result));
+        }
+    }
+}

@@ -1,8 +1,6 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.RingOptions;
-import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.Keyspaces;
@@ -11,7 +9,6 @@ import io.quorate.client.KvClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.List;
@@ -28,15 +25,12 @@ import java.util.List;
             "  kvctl keyspace create carts --replication quorum --replicas n1,n2",
             "  kvctl keyspace create views --replication quorum --conflict counter"
         })
-final class KeyspaceCreateCommand extends Subcommand {
+final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
 
     enum Replication {
         consensus,
         quorum
     }
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name;
 
     @Option(
             names = "--replication",
@@ -79,8 +73,9 @@ final class KeyspaceCreateCommand extends Subcommand {
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = create(client.keyspaces());
-        streams.line(KeyspaceFormatter.text(result, wantsJson()));
-        return ExitCode.DONE;
+        return print(
+                KeyspaceFormatter.describe(result.keyspace()),
+                json -> KeyspaceFormatter.fields(json, result));
     }
 
     private KeyspaceResult create(Keyspaces keyspaces) {

@@ -3,84 +3,54 @@ package io.quorate.cli.keyspace;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.QuorumFormatter;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Groups;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
+import io.quorate.client.Ring;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.StringJoiner;
 
-/** Prints keyspaces. */
+/** Formats the description of a keyspace as text and as JSON. */
 final class KeyspaceFormatter {
 
     private KeyspaceFormatter() {}
 
     static String describe(Keyspace keyspace) {
-        return keyspace.name()
-                + ": "
-                + of(keyspace.keys(), keyspace.keysMax(), " keys")
-                + ", "
-                + of(keyspace.bytes(), keyspace.bytesMax(), " bytes")
-                + (keyspace.valueBytesMax() == 0
-                        ? ""
-                        : ", values of at most " + keyspace.valueBytesMax() + " bytes")
-                + ", created at revision "
-                + keyspace.createdRevision()
-                + location(keyspace);
-    }
-
-    private static String location(Keyspace keyspace) {
-        if (keyspace.ring().isPresent()) {
-            return ", in ring "
-                    + keyspace.group()
-                    + ": "
-                    + QuorumFormatter.describe(keyspace.ring().get());
-        }
-        return keyspace.group() == Groups.FIRST ? "" : ", in group " + keyspace.group();
-    }
-
-    /** How many keys it holds. */
-    static String keys(Keyspace keyspace) {
-        return keyspace.keys() == 1 ? "1 key" : keyspace.keys() + " keys";
+        var parts = new StringJoiner(", ", keyspace.name() + ": ", "");
+        parts.add(of(keyspace.keys(), keyspace.keysMax(), " keys"));
+        parts.add(of(keyspace.bytes(), keyspace.bytesMax(), " bytes"));
+        long valueBytesMax = keyspace.valueBytesMax();
+        if (valueBytesMax != 0) parts.add("values of at most " + valueBytesMax + " bytes");
+        parts.add("created at revision " + keyspace.createdRevision());
+        Optional<String> ring = keyspace.ring().map(QuorumFormatter::describe);
+        if (ring.isPresent()) parts.add("in ring " + keyspace.group() + ": " + ring.get());
+        else if (keyspace.group() != Groups.FIRST) parts.add("in group " + keyspace.group());
+        return parts.toString();
     }
 
     private static String of(long held, long max, String unit) {
         return max == 0 ? held + unit : held + " of " + max + unit;
     }
 
-    /** Formats one keyspace as text or JSON. */
-    static String text(KeyspaceResult result, boolean isJson) {
-        return isJson ? json(result) : describe(result.keyspace());
-    }
-
     /** Prints one keyspace, and warns if its counts come from a member that is not a replica. */
-    static void print(Subcommand command, KeyspaceResult result, Streams streams)
-            throws IOException {
-        streams.line(text(result, command.wantsJson()));
+    static void print(Subcommand command, KeyspaceResult result) throws IOException {
+        command.print(describe(result.keyspace()), json -> fields(json, result));
         String node = result.header().node();
-        if (command.wantsJson()
-                || result.keyspace().ring().filter(it -> !it.replicas().contains(node)).isEmpty())
-            return;
-        streams.flush();
-        streams.err()
-                .println(
-                        command.spec().qualifiedName()
-                                + ": the keys and bytes are those on "
-                                + node
-                                + ", which is not a replica. 'kvctl range --count' counts"
-                                + " the keyspace's keys.");
+        Optional<Ring> ring = result.keyspace().ring();
+        if (command.wantsJson() || ring.isEmpty() || ring.get().replicas().contains(node)) return;
+        command.streams().flush();
+        String advice = "'kvctl range --count' counts the keyspace's keys.";
+        command.printNote(
+                "the keys and bytes are those on " + node + ", which is not a replica. " + advice);
     }
 
-    static String json(KeyspaceResult result) {
-        Json json = fields(new Json().object(), result.keyspace());
-        return json.header(result.header()).end().toString();
+    static void fields(Json json, KeyspaceResult result) {
+        fields(json, result.keyspace()).header(result.header());
     }
 
-    static String json(Keyspace keyspace) {
-        return fields(new Json().object(), keyspace).end().toString();
-    }
-
-    private static Json fields(Json json, Keyspace keyspace) {
+    static Json fields(Json json, Keyspace keyspace) {
         json.field("name", keyspace.name())
                 .field("id", keyspace.id())
                 .field("created_revision", keyspace.createdRevision())

@@ -2,6 +2,7 @@ package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.keyspace.RebalancePlan.Move;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.QuorumFormatter;
@@ -56,28 +57,23 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                     && ring.joining().isEmpty()
                     && ring.leaving().isEmpty()
                     && zones.keySet().containsAll(ring.replicas())) continue;
-            printError(
-                    "CHANGE_IN_PROGRESS",
-                    "the replicas of "
-                            + keyspace.name()
-                            + " are still changing; nothing was changed");
+            String why = "the replicas of " + keyspace.name() + " are still changing";
+            printError("CHANGE_IN_PROGRESS", why + "; nothing was changed");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
-        List<RebalancePlan.Move> plan = RebalancePlan.of(rings, zones);
+        List<Move> plan = RebalancePlan.of(rings, zones);
         if (!wantsJson()) print(plan, streams);
-        for (RebalancePlan.Move move : applies ? plan : List.<RebalancePlan.Move>of()) {
+        for (Move move : applies ? plan : List.<Move>of()) {
+            var alteration = RingAlteration.NONE.withReplicas(move.to());
             KeyspaceResult begun =
                     client.keyspaces()
-                            .alter(
-                                    move.keyspace().name(),
-                                    KeyspaceLimits.NONE,
-                                    RingAlteration.NONE.withReplicas(move.to()));
-            KeyspaceResult moved = new AlterationWait(this, client, streams).until(begun);
+                            .alter(move.keyspace().name(), KeyspaceLimits.NONE, alteration);
+            KeyspaceResult moved = new AlterationWait(this, client).until(begun);
             if (wasInterrupted()) return Interruption.EXIT_CODE;
-            if (!wantsJson()) KeyspaceFormatter.print(this, moved, streams);
+            if (!wantsJson()) KeyspaceFormatter.print(this, moved);
             streams.flush();
         }
-        if (wantsJson()) streams.line(json(plan));
+        if (wantsJson()) printJson(json -> fields(json, plan));
         return ExitCode.DONE;
     }
 
@@ -94,14 +90,11 @@ final class KeyspaceRebalanceCommand extends Subcommand {
         return zones;
     }
 
-    private void print(List<RebalancePlan.Move> plan, Streams streams) throws IOException {
-        for (RebalancePlan.Move move : plan) {
-            streams.line(
-                    "%s: from %s to %s"
-                            .formatted(
-                                    move.keyspace().name(),
-                                    QuorumFormatter.all(without(move.from(), move.to())),
-                                    QuorumFormatter.all(without(move.to(), move.from()))));
+    private void print(List<Move> plan, Streams streams) throws IOException {
+        for (Move move : plan) {
+            String from = QuorumFormatter.all(without(move.from(), move.to()));
+            String to = QuorumFormatter.all(without(move.to(), move.from()));
+            streams.line(move.keyspace().name() + ": from " + from + " to " + to);
         }
         if (plan.isEmpty()) streams.line("The quorum keyspaces are balanced.");
         else if (!applies) streams.line("Nothing was changed. To go on, add --apply.");
@@ -112,14 +105,13 @@ final class KeyspaceRebalanceCommand extends Subcommand {
         return members.stream().filter(member -> !others.contains(member)).toList();
     }
 
-    private String json(List<RebalancePlan.Move> plan) {
-        var json = new Json().object().field("applied", applies).list("moves");
-        for (RebalancePlan.Move move : plan)
-            json.object()
-                    .field("keyspace", move.keyspace().name())
-                    .field("from", move.from())
-                    .field("to", move.to())
-                    .end();
-        return json.endList().end().toString();
+    private void fields(Json json, List<Move> plan) {
+        json.field("applied", applies).objects("moves", plan, move -> fields(json, move));
+    }
+
+    private static void fields(Json json, Move move) {
+        json.field("keyspace", move.keyspace().name())
+                .field("from", move.from())
+                .field("to", move.to());
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
@@ -9,7 +8,6 @@ import io.quorate.client.RecoveryResult;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 
@@ -27,10 +25,7 @@ import java.io.IOException;
             "  kvctl keyspace recover carts",
             "  kvctl keyspace recover carts --accept-data-loss"
         })
-final class KeyspaceRecoverCommand extends Subcommand {
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name;
+final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
 
     @Option(
             names = "--accept-data-loss",
@@ -43,7 +38,7 @@ final class KeyspaceRecoverCommand extends Subcommand {
                 accepts
                         ? client.keyspaces().recoverWithDataLoss(name)
                         : client.keyspaces().checkRecovery(name);
-        if (wantsJson()) streams.line(json(result));
+        if (wantsJson()) printJson(json -> fields(json, result));
         else print(result, streams);
         return accepts || result.givenUp().isEmpty()
                 ? ExitCode.DONE
@@ -54,16 +49,16 @@ final class KeyspaceRecoverCommand extends Subcommand {
         if (result.givenUp().isEmpty()) {
             streams.line(name + " waits for no removed replica that is down.");
         } else {
-            streams.line(
-                    ("%s %s. That loses every write of %s that is on none of the others (%s), and"
-                                    + " this may be all of them.")
-                            .formatted(
-                                    accepts ? "Gave up" : "This would give up",
-                                    String.join(", ", result.givenUp()),
-                                    name,
-                                    result.remaining().isEmpty()
-                                            ? "none is up"
-                                            : String.join(", ", result.remaining())));
+            String verb = accepts ? "Gave up " : "This would give up ";
+            String others =
+                    result.remaining().isEmpty()
+                            ? "none is up"
+                            : String.join(", ", result.remaining());
+            String loss =
+                    "That loses every write of %s that is on none of the others (%s)"
+                            .formatted(name, others);
+            String lost = String.join(", ", result.givenUp());
+            streams.line(verb + lost + ". " + loss + ", and this may be all of them.");
             if (!accepts) streams.line("Nothing was changed. To go on, add --accept-data-loss.");
         }
         if (result.awaited().isEmpty()) return;
@@ -73,15 +68,11 @@ final class KeyspaceRecoverCommand extends Subcommand {
                         + ". No replica can join until you start, remove or replace them.");
     }
 
-    private String json(RecoveryResult result) {
-        return new Json()
-                .object()
-                .field("accepted", accepts)
+    private void fields(Json json, RecoveryResult result) {
+        json.field("accepted", accepts)
                 .field("given_up", result.givenUp())
                 .field("remaining", result.remaining())
                 .field("awaited", result.awaited())
-                .header(result.header())
-                .end()
-                .toString();
+                .header(result.header());
     }
 }

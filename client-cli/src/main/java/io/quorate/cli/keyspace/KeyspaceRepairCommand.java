@@ -1,6 +1,5 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.QuorumFormatter;
@@ -9,7 +8,6 @@ import io.quorate.client.KvClient;
 import io.quorate.client.RepairResult;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 
@@ -25,15 +23,12 @@ import java.io.IOException;
             "Examples:",
             "  kvctl keyspace repair carts --timeout 10m"
         })
-final class KeyspaceRepairCommand extends Subcommand {
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name;
+final class KeyspaceRepairCommand extends NamedKeyspaceCommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         RepairResult result = client.keyspaces().repair(name);
-        streams.line(wantsJson() ? json(result) : name + ": " + words(result));
+        print(name + ": " + words(result), json -> fields(json, result));
         return result.agree() ? ExitCode.DONE : ExitCode.UNREACHABLE;
     }
 
@@ -41,22 +36,14 @@ final class KeyspaceRepairCommand extends Subcommand {
         if (result.agree())
             return "the replicas agree (" + QuorumFormatter.all(result.replicas()) + ")";
         return "the replicas do not agree yet"
-                + (result.behind().isEmpty()
-                        ? ""
-                        : "; behind: " + QuorumFormatter.all(result.behind()))
-                + (result.silent().isEmpty()
-                        ? ""
-                        : "; no answer from: " + QuorumFormatter.all(result.silent()));
+                + QuorumFormatter.clause("behind", result.behind())
+                + QuorumFormatter.clause("no answer from", result.silent());
     }
 
-    private static String json(RepairResult result) {
-        return new Json()
-                .object()
-                .field("agree", result.agree())
+    private static void fields(Json json, RepairResult result) {
+        json.field("agree", result.agree())
                 .field("replicas", result.replicas())
                 .field("behind", result.behind())
-                .field("silent", result.silent())
-                .end()
-                .toString();
+                .field("silent", result.silent());
     }
 }

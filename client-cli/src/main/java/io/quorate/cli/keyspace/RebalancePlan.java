@@ -2,6 +2,7 @@ package io.quorate.cli.keyspace;
 
 import io.quorate.client.Keyspace;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -36,31 +37,26 @@ final class RebalancePlan {
         var plan = new RebalancePlan(zones);
         Map<Keyspace, SortedSet<String>> placed = new LinkedHashMap<>();
         rings.forEach(ring -> placed.put(ring, new TreeSet<>(replicas(ring))));
-        placed.values()
-                .forEach(
-                        replicas ->
-                                replicas.forEach(
-                                        member -> plan.copies.merge(member, 1, Integer::sum)));
+        for (SortedSet<String> replicas : placed.values()) {
+            replicas.forEach(member -> plan.copies.merge(member, 1, Integer::sum));
+        }
         while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
             // The loop ends, since each move improves the spread over the zones or, without harming
             // that, the balance between the members.
         }
-        return placed.entrySet().stream()
-                .map(
-                        each ->
-                                new Move(
-                                        each.getKey(),
-                                        replicas(each.getKey()),
-                                        List.copyOf(each.getValue())))
-                .filter(move -> !move.to.containsAll(move.from))
-                .toList();
+        List<Move> moves = new ArrayList<>();
+        placed.forEach((ring, to) -> moves.add(new Move(ring, replicas(ring), List.copyOf(to))));
+        return moves.stream().filter(move -> !move.to.containsAll(move.from)).toList();
     }
 
     private static List<String> replicas(Keyspace ring) {
         return ring.ring().orElseThrow().replicas();
     }
 
-    /** Moves one replica from the fullest to the emptiest member possible. False if none helps. */
+    /**
+     * Moves one replica, from as full a member to as empty a one as possible. Returns false if no
+     * move improves the spread over the zones or, without {@code isForZones}, the balance.
+     */
     private boolean moveOne(Collection<SortedSet<String>> rings, boolean isForZones) {
         List<String> emptiestFirst =
                 copies.keySet().stream().sorted(Comparator.comparing(copies::get)).toList();

@@ -2,7 +2,6 @@ package io.quorate.cli.maintenance;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.CompactResult;
@@ -54,22 +53,18 @@ public final class CompactCommand extends KeyspaceScopedCommand {
         long compacted = done.compactedRevision();
 
         boolean isRemoved = waits && pollUntil(() -> isRemoved(there, compacted), deadline);
-        if (wantsJson()) {
-            var json = new Json().object().field("compacted_revision", compacted);
-            if (waits) json.field("removed", isRemoved);
-            streams.line(json.header(done.header()).end().toString());
-        } else {
-            int group = done.header().group();
-            String where = group == Groups.FIRST ? "" : " in group " + group;
-            String removed = isRemoved ? ", and removed" : "";
-            streams.line(
-                    "the past before revision " + compacted + " is given up" + where + removed);
-        }
+        int group = done.header().group();
+        String where = group == Groups.FIRST ? "" : " in group " + group;
+        String removed = isRemoved ? ", and removed" : "";
+        print(
+                "the past before revision " + compacted + " is given up" + where + removed,
+                json -> {
+                    json.field("compacted_revision", compacted);
+                    if (waits) json.field("removed", isRemoved);
+                    json.header(done.header());
+                });
         if (!waits || isRemoved) return ExitCode.DONE;
-        streams.err()
-                .println(
-                        "kvctl compact: the members have not deleted all old versions yet. They go"
-                                + " on by themselves.");
+        printNote("the members have not deleted all old versions yet. They go on by themselves.");
         return ExitCode.UNREACHABLE;
     }
 
@@ -81,10 +76,8 @@ public final class CompactCommand extends KeyspaceScopedCommand {
         String keyspace = globals().keyspace();
         try {
             if (client.groups().of(keyspace) != Groups.FIRST) {
-                throw usageError(
-                        "say which group is meant: --keyspace "
-                                + keyspace
-                                + ", or --keyspace default");
+                String choice = "--keyspace " + keyspace + ", or --keyspace default";
+                throw usageError("say which group is meant: " + choice);
             }
         } catch (KvException why) {
             if (why.reason().mayPass()) throw why;

@@ -6,6 +6,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
 import io.quorate.client.DigestComparison;
 import io.quorate.client.DigestComparison.MemberDigest;
 import io.quorate.client.DigestComparison.State;
@@ -18,11 +19,10 @@ import io.quorate.client.core.Reason;
 import picocli.CommandLine.Command;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
 
 @Command(
         name = "digest",
@@ -52,21 +52,13 @@ public final class DigestCommand extends KeyspaceScopedCommand {
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         var asked = groups(client).stream().map(each -> each.digests().compareAsync()).toList();
-        List<DigestComparison> groups =
-                asked.stream()
-                        .flatMap(
-                                each ->
-                                        each.handle((reported, _) -> Stream.ofNullable(reported))
-                                                .join())
-                        .sorted(
-                                Comparator.comparingInt(
-                                        each -> WORST_FIRST.indexOf(each.verdict())))
-                        .toList();
+        List<DigestComparison> groups = new ArrayList<>(Futures.successful(asked));
+        groups.sort(Comparator.comparingInt(each -> WORST_FIRST.indexOf(each.verdict())));
         boolean allMatch = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
         // Throw the error of any group that did not answer, but only if the other groups' digests
         // all match: a mismatch must be reported instead.
         if (allMatch) asked.forEach(Futures::await);
-        if (wantsJson()) streams.line(json(groups));
+        if (wantsJson()) printJson(json -> fields(json, groups));
         else print(groups, streams);
         return allMatch ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
@@ -132,31 +124,25 @@ public final class DigestCommand extends KeyspaceScopedCommand {
         };
     }
 
-    private static String json(List<DigestComparison> groups) {
-        Json json = fields(new Json().object(), groups.getFirst());
-        if (groups.size() > 1) {
-            json.list("other_groups");
-            groups.stream().skip(1).forEach(each -> fields(json.object(), each).end());
-            json.endList();
-        }
-        return json.end().toString();
+    private static void fields(Json json, List<DigestComparison> groups) {
+        fields(json, groups.getFirst());
+        List<DigestComparison> others = groups.subList(1, groups.size());
+        if (!others.isEmpty()) json.objects("other_groups", others, each -> fields(json, each));
     }
 
-    private static Json fields(Json json, DigestComparison all) {
+    private static void fields(Json json, DigestComparison all) {
         json.field("index", all.index())
-                .field("verdict", all.verdict().name().toLowerCase(Locale.ROOT))
+                .field("verdict", Text.lowerCase(all.verdict()))
                 .field("sound", all.isSound())
-                .list("members");
-        for (MemberDigest member : all.members()) {
-            json.object()
-                    .field("id", member.node())
-                    .field("voter", member.voter())
-                    .field("state", word(member.state()));
-            if (member.state() == State.TOLD) {
-                json.field("revision", member.revision()).field("digest", digest(member));
-            }
-            json.end();
-        }
-        return json.endList().header(all.header());
+                .objects("members", all.members(), member -> fields(json, member))
+                .header(all.header());
+    }
+
+    private static void fields(Json json, MemberDigest member) {
+        json.field("id", member.node())
+                .field("voter", member.voter())
+                .field("state", word(member.state()));
+        if (member.state() != State.TOLD) return;
+        json.field("revision", member.revision()).field("digest", digest(member));
     }
 }

@@ -1,7 +1,8 @@
 package io.quorate.cli.member;
 
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.client.CheckResult;
 import io.quorate.client.CheckResult.Impact;
@@ -9,11 +10,20 @@ import io.quorate.client.CheckResult.Impact;
 import java.io.IOException;
 
 /** Prints what a change or a stop of members would do to each keyspace. */
-final class CheckReport {
+record CheckReport(CheckResult result, boolean isSafe) {
 
-    private CheckReport() {}
+    /** Prints the report, which as text ends with the summary. Returns the exit code. */
+    int print(Subcommand command, String summary) throws IOException {
+        if (command.wantsJson()) {
+            command.printJson(this::fields);
+        } else {
+            table().print(command.streams());
+            command.streams().line(summary);
+        }
+        return isSafe ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
 
-    static void print(CheckResult result, Streams streams) throws IOException {
+    private Table table() {
         var table = new Table("GROUP", "KEYSPACE", "SAFE", "REASON");
         for (Impact impact : result.impacts()) {
             table.row(
@@ -23,19 +33,19 @@ final class CheckReport {
                     impact.safe() ? "yes" : "no",
                     impact.reason());
         }
-        table.print(streams);
+        return table;
     }
 
-    static String json(CheckResult result, boolean isSafe) {
-        Json json = new Json().object().field("safe", isSafe).list("keyspaces");
-        for (Impact impact : result.impacts()) {
-            json.object()
-                    .field("name", impact.keyspace())
-                    .field("group", impact.group())
-                    .field("safe", impact.safe())
-                    .field("reason", impact.reason())
-                    .end();
-        }
-        return json.endList().header(result.header()).end().toString();
+    private void fields(Json json) {
+        json.field("safe", isSafe)
+                .objects(
+                        "keyspaces",
+                        result.impacts(),
+                        impact ->
+                                json.field("name", impact.keyspace())
+                                        .field("group", impact.group())
+                                        .field("safe", impact.safe())
+                                        .field("reason", impact.reason()))
+                .header(result.header());
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.cli.member;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.ChangeResult;
 import io.quorate.client.CheckResult;
@@ -43,14 +42,9 @@ abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
         if (!isDryRun) return super.run(client, streams);
         rejectOptions("in a dry run", "--wait", "--force");
         CheckResult result = Futures.await(check(client.cluster().checks()));
-        if (wantsJson()) {
-            streams.line(CheckReport.json(result, result.safe()));
-        } else {
-            CheckReport.print(result, streams);
-            streams.line(
-                    (result.safe() ? "The change is safe." : "The leader would refuse the change.")
-                            + " Nothing was changed.");
-        }
-        return result.safe() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+        String verdict =
+                result.safe() ? "The change is safe." : "The leader would refuse the change.";
+        return new CheckReport(result, result.safe())
+                .print(this, verdict + " Nothing was changed.");
     }
 }

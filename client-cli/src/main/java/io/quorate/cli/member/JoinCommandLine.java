@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class JoinCommandLine {
 
-    /** The default ports, in case no member shows others. */
+    /** kvd's default client port, used if no member's addresses can serve as an example. */
     private static final int CLIENT_PORT = 7101;
 
     private static final int PEER_PORT = 7201;
@@ -26,7 +26,10 @@ final class JoinCommandLine {
 
     private static final int PORT_MAX = 65_535;
 
-    /** The site of nodes that name none. A sole survivor records it even without other sites. */
+    /**
+     * The site of a node without {@code --site}. Recovery with {@code --sole-survivor} records it
+     * even in a cluster that has no other sites.
+     */
     private static final String DEFAULT_SITE = "default";
 
     private JoinCommandLine() {}
@@ -38,22 +41,16 @@ final class JoinCommandLine {
      * @param members the current members, whose ports serve as an example
      */
     static String command(String name, Address peer, List<Peer> members) {
+        List<Peer> others = members.stream().filter(member -> !member.id().equals(name)).toList();
         List<Peer> known =
-                members.stream()
-                        .filter(member -> Address.isValid(member.clientAddress()))
-                        .filter(member -> !member.id().equals(name))
-                        .toList();
+                others.stream().filter(member -> Address.isValid(member.clientAddress())).toList();
         int port = clientPort(peer, known);
-        var text = new StringBuilder("kvd --id ").append(name);
-        text.append(" --join ")
-                .append(known.stream().map(Peer::clientAddress).collect(Collectors.joining(",")));
-        text.append(" --peer-listen ").append(peer);
-        text.append(" --client-listen ").append(new Address(peer.host(), port));
-        if (members.stream()
-                .anyMatch(member -> isOnSameHost(peer, member) && !isIt(name, member))) {
-            text.append(" --http-listen 127.0.0.1:").append((port + HTTP_DISTANCE) % PORT_MAX);
-        }
-        return text.toString();
+        String join = known.stream().map(Peer::clientAddress).collect(Collectors.joining(","));
+        String command =
+                "kvd --id %s --join %s --peer-listen %s --client-listen %s"
+                        .formatted(name, join, peer, new Address(peer.host(), port));
+        if (others.stream().noneMatch(member -> isOnSameHost(peer, member))) return command;
+        return command + " --http-listen 127.0.0.1:" + (port + HTTP_DISTANCE) % PORT_MAX;
     }
 
     /**
@@ -63,12 +60,8 @@ final class JoinCommandLine {
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";
-        return " --site "
-                + sites.stream()
-                        .filter(isOfNode)
-                        .map(Standby.Site::name)
-                        .findFirst()
-                        .orElse("SITE");
+        Optional<Standby.Site> site = sites.stream().filter(isOfNode).findFirst();
+        return " --site " + site.map(Standby.Site::name).orElse("SITE");
     }
 
     /**
@@ -77,12 +70,7 @@ final class JoinCommandLine {
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =
                 known.stream().filter(member -> Address.isValid(member.peerAddress())).findFirst();
-        int distance =
-                example.map(
-                                member ->
-                                        Address.parse(member.clientAddress()).port()
-                                                - Address.parse(member.peerAddress()).port())
-                        .orElse(CLIENT_PORT - PEER_PORT);
+        int distance = example.map(JoinCommandLine::portDistance).orElse(CLIENT_PORT - PEER_PORT);
         Set<Integer> taken =
                 known.stream()
                         .map(member -> Address.parse(member.clientAddress()))
@@ -95,8 +83,9 @@ final class JoinCommandLine {
         return port;
     }
 
-    private static boolean isIt(String name, Peer member) {
-        return member.id().equals(name);
+    private static int portDistance(Peer member) {
+        return Address.parse(member.clientAddress()).port()
+                - Address.parse(member.peerAddress()).port();
     }
 
     /** Whether a member runs on the same machine, as far as addresses tell. */

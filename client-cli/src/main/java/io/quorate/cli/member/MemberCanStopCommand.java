@@ -2,7 +2,6 @@ package io.quorate.cli.member;
 
 import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.CheckResult;
 import io.quorate.client.KvClient;
@@ -60,14 +59,9 @@ final class MemberCanStopCommand extends Subcommand {
             if (wasInterrupted()) break;
             result = check(client);
         }
-        boolean isSafe = isSafe(result);
-        if (wantsJson()) {
-            streams.line(CheckReport.json(result, isSafe));
-        } else {
-            CheckReport.print(result, streams);
-            streams.line(String.join(", ", names) + (isSafe ? " can stop." : " cannot stop now."));
-        }
-        return isSafe ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+        String verdict = isSafe(result) ? " can stop." : " cannot stop now.";
+        return new CheckReport(result, isSafe(result))
+                .print(this, String.join(", ", names) + verdict);
     }
 
     private CheckResult check(KvClient client) {
@@ -76,10 +70,8 @@ final class MemberCanStopCommand extends Subcommand {
 
     private boolean isSafe(CheckResult result) {
         return result.impacts().stream()
-                .allMatch(
-                        one ->
-                                one.safe()
-                                        || (!one.keyspace().isEmpty()
-                                                && excepted.contains(one.keyspace())));
+                .filter(impact -> !impact.safe())
+                .map(CheckResult.Impact::keyspace)
+                .allMatch(keyspace -> !keyspace.isEmpty() && excepted.contains(keyspace));
     }
 }

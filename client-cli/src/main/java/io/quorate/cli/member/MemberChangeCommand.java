@@ -3,7 +3,6 @@ package io.quorate.cli.member;
 import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.ClusterView;
 import io.quorate.client.ChangeResult;
@@ -23,9 +22,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** What the commands that change the members have in common. */
+/** A command that asks for a membership change, and can wait until it is complete. */
 abstract class MemberChangeCommand extends Subcommand {
 
+    /** The first cluster version that has standby sites. */
     private static final int VERSION_WITH_SITES = 8;
 
     @Option(
@@ -35,7 +35,7 @@ abstract class MemberChangeCommand extends Subcommand {
                             + " code is 3.")
     private boolean waits;
 
-    /** Asks for the change. */
+    /** Sends the request for the membership change. */
     abstract CompletableFuture<ChangeResult> request(KvClient client);
 
     /** What the command did, as a sentence without a full stop. */
@@ -51,39 +51,30 @@ abstract class MemberChangeCommand extends Subcommand {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         ChangeResult result = Futures.await(request(client));
         boolean isComplete = waits && pollUntil(() -> isComplete(client), deadline);
-        if (wantsJson()) {
-            streams.line(
-                    new Json()
-                            .object()
-                            .field("accepted", true)
-                            .field("over", isComplete)
-                            .header(result.header())
-                            .end()
-                            .toString());
-        } else {
-            streams.line(
-                    summary()
-                            + (isComplete
-                                    ? "; done"
-                                    : "; accepted, 'kvctl member list' shows how far it is"));
-            String nextStep = isComplete ? "" : nextStep(client);
-            if (!nextStep.isEmpty()) streams.line(nextStep);
-        }
-        if (!waits || isComplete) return ExitCode.DONE;
+        String state = isComplete ? "done" : "accepted, 'kvctl member list' shows how far it is";
+        print(
+                summary() + "; " + state,
+                json ->
+                        json.field("accepted", true)
+                                .field("over", isComplete)
+                                .header(result.header()));
+        if (isComplete) return ExitCode.DONE;
         if (!wantsJson()) {
-            streams.err()
-                    .println(
-                            "kvctl member: the cluster has accepted the change and is still working"
-                                    + " on it. See 'kvctl member list'.");
+            String nextStep = nextStep(client);
+            if (!nextStep.isEmpty()) streams.line(nextStep);
+            if (waits)
+                streams.error(
+                        "kvctl member: the cluster has accepted the change and is still working"
+                                + " on it. See 'kvctl member list'.");
         }
-        return ExitCode.UNREACHABLE;
+        return waits ? ExitCode.UNREACHABLE : ExitCode.DONE;
     }
 
     /** Whether the change is complete. Also false while no member answers or leads. */
     private boolean isComplete(KvClient client) {
         try {
             return ClusterView.fetch(client, globals().endpoints()).isSettled();
-        } catch (KvException nobodyResponses) {
+        } catch (KvException noAnswer) {
             return false;
         }
     }
@@ -98,20 +89,11 @@ abstract class MemberChangeCommand extends Subcommand {
                         "'" + argument + "' is not NAME=HOST:PORT, as in n4=10.0.0.4:7201");
             }
             String name = argument.substring(0, equals);
-            checkAddress(argument.substring(equals + 1));
-            if (addresses.put(name, argument.substring(equals + 1)) != null) {
-                throw usageError(name + " is named twice");
-            }
+            String address = argument.substring(equals + 1);
+            var _ = orUsageError(() -> Address.parse(address));
+            if (addresses.put(name, address) != null) throw usageError(name + " is named twice");
         }
         return addresses;
-    }
-
-    private void checkAddress(String text) {
-        try {
-            var _ = Address.parse(text);
-        } catch (IllegalArgumentException invalid) {
-            throw usageError(invalid.getMessage());
-        }
     }
 
     /**
@@ -130,20 +112,17 @@ abstract class MemberChangeCommand extends Subcommand {
                     cluster.clusterVersion() < VERSION_WITH_SITES
                             ? ""
                             : JoinCommandLine.siteFlag(client.standby().status().sites(), site);
-        } catch (KvException nobodyResponses) {
+        } catch (KvException noAnswer) {
             return "";
         }
         List<Peer> members = cluster.members();
         String engine = cluster.engine().equals("raft") ? "" : " --engine " + cluster.engine();
         var text = new StringBuilder("If it does not run yet, start it on its machine:");
-        addresses.forEach(
-                (name, address) ->
-                        text.append("\n  ")
-                                .append(
-                                        JoinCommandLine.command(
-                                                name, Address.parse(address), members))
-                                .append(engine)
-                                .append(siteFlag));
+        for (var node : addresses.entrySet()) {
+            String command =
+                    JoinCommandLine.command(node.getKey(), Address.parse(node.getValue()), members);
+            text.append("\n  ").append(command).append(engine).append(siteFlag);
+        }
         return text.toString();
     }
 }

@@ -1,8 +1,19 @@
 package io.quorate.cli.member;
 
 import io.quorate.cli.base.CommandGroup;
+import io.quorate.client.ChangeResult;
+import io.quorate.client.CheckResult;
+import io.quorate.client.ClusterChanges;
+import io.quorate.client.ClusterChecks;
+import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 @Command(
         name = "member",
@@ -11,11 +22,11 @@ import picocli.CommandLine.Command;
         subcommands = {
             MemberListCommand.class,
             MemberCanStopCommand.class,
-            MemberAddCommand.class,
-            MemberRemoveCommand.class,
-            MemberReplaceCommand.class,
-            MemberPromoteCommand.class,
-            MemberUpdateCommand.class,
+            MemberCommand.Add.class,
+            MemberCommand.Remove.class,
+            MemberCommand.Replace.class,
+            MemberCommand.Promote.class,
+            MemberCommand.Update.class,
             MemberWriteQuorumCommand.class
         },
         footer = {
@@ -32,4 +43,213 @@ import picocli.CommandLine.Command;
             "  kvctl member replace n2 n5=10.0.0.5:7201",
             "  kvctl member update n1=10.1.0.1:7201"
         })
-public final class MemberCommand extends CommandGroup {}
+public final class MemberCommand extends CommandGroup {
+    @Command(
+            name = "add",
+            description = "Adds members. They vote once they have caught up.",
+            footer = {
+                "",
+                "Several members are added as one change. Start each new node with 'kvd --join',",
+                "before or after this command. Without --wait, kvctl prints the command that"
+                        + " starts",
+                "it.",
+                "",
+                "Examples:",
+                "  kvctl member add n4=10.0.0.4:7201",
+                "  kvctl member add n4=10.0.0.4:7201 n5=10.0.0.5:7201 --wait --timeout 1m",
+                "  kvctl member add --learner n4=10.0.0.4:7201"
+            })
+    static final class Add extends CheckedMemberChangeCommand {
+
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "NAME=HOST:PORT",
+                description =
+                        "The new id, and the address at which the other members reach the node (kvd"
+                                + " --peer-listen).")
+        private List<String> members;
+
+        @Option(
+                names = "--learner",
+                description = "Add the members as learners, which receive the log and do not vote.")
+        private boolean learner;
+
+        @Override
+        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
+            Map<String, String> addresses = addresses(members);
+            return learner ? changes.addLearners(addresses) : changes.addVoters(addresses);
+        }
+
+        @Override
+        CompletableFuture<CheckResult> check(ClusterChecks checks) {
+            Map<String, String> addresses = addresses(members);
+            return learner ? checks.addLearners(addresses) : checks.addVoters(addresses);
+        }
+
+        @Override
+        String summary() {
+            return "added " + String.join(", ", addresses(members).keySet());
+        }
+
+        @Override
+        String nextStep(KvClient client) {
+            return joinCommands(client, addresses(members), site -> !learner && site.isPrimary());
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Removes members. Their ids cannot be used again.",
+            footer = {
+                "",
+                "Stop the node when the change is complete. If you remove the leader, it"
+                        + " leads until",
+                "then and another member takes over. To cancel the addition of a member that"
+                        + " is still",
+                "catching up, remove it.",
+                "",
+                "Examples:",
+                "  kvctl member remove n2"
+            })
+    static final class Remove extends CheckedMemberChangeCommand {
+
+        @Parameters(arity = "1..*", paramLabel = "NAME", description = "The id of a member.")
+        private List<String> names;
+
+        @Override
+        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
+            return changes.remove(names);
+        }
+
+        @Override
+        CompletableFuture<CheckResult> check(ClusterChecks checks) {
+            return checks.remove(names);
+        }
+
+        @Override
+        String summary() {
+            return "removed " + String.join(", ", names);
+        }
+    }
+
+    @Command(
+            name = "replace",
+            description = "Removes a member and adds another in its place, as one change.",
+            footer = {
+                "",
+                "Use this for a node that is gone for good or has lost its disk. The old member"
+                        + " counts",
+                "until the new one has caught up. Start the new node with 'kvd --join' and a"
+                        + " new id.",
+                "Without --wait, kvctl prints the command that starts it.",
+                "",
+                "Examples:",
+                "  kvctl member replace n2 n5=10.0.0.5:7201"
+            })
+    static final class Replace extends CheckedMemberChangeCommand {
+
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "The id of the member to remove.")
+        private String name;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "NEW=HOST:PORT",
+                description =
+                        "The id of the new member, and the address at which the other members reach"
+                                + " it (kvd --peer-listen).")
+        private String replacement;
+
+        private Map.Entry<String, String> newMember() {
+            return addresses(List.of(replacement)).entrySet().iterator().next();
+        }
+
+        @Override
+        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
+
+            return changes.replace(name, newMember().getKey(), newMember().getValue());
+        }
+
+        @Override
+        CompletableFuture<CheckResult> check(ClusterChecks checks) {
+
+            return checks.replace(name, newMember().getKey(), newMember().getValue());
+        }
+
+        @Override
+        String summary() {
+            return "replaced " + name + " by " + newMember().getKey();
+        }
+
+        @Override
+        String nextStep(KvClient client) {
+            return joinCommands(
+                    client,
+                    Map.ofEntries(newMember()),
+                    site -> site.members().stream().anyMatch(member -> member.id().equals(name)));
+        }
+    }
+
+    @Command(
+            name = "promote",
+            description = "Turns learners into voters, once they have caught up.",
+            footer = {"", "Examples:", "  kvctl member promote n4"})
+    static final class Promote extends CheckedMemberChangeCommand {
+
+        @Parameters(arity = "1..*", paramLabel = "NAME", description = "The id of a learner.")
+        private List<String> names;
+
+        @Override
+        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
+            return changes.promote(names);
+        }
+
+        @Override
+        CompletableFuture<CheckResult> check(ClusterChecks checks) {
+            return checks.promote(names);
+        }
+
+        @Override
+        String summary() {
+            return "promoted " + String.join(", ", names);
+        }
+    }
+
+    @Command(
+            name = "update",
+            description = "Gives members new peer addresses.",
+            footer = {
+                "",
+                "Several members are updated as one change. A node that is started with",
+                "'kvd --moved-to' needs no update: the leader records its address by itself."
+                        + " Client",
+                "addresses need none either, because each node announces its own.",
+                "",
+                "Examples:",
+                "  kvctl member update n1=10.1.0.1:7201",
+                "  kvctl member update n1=10.1.0.1:7201 n2=10.1.0.2:7201 n3=10.1.0.3:7201"
+            })
+    static final class Update extends MemberChangeCommand {
+
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "NAME=HOST:PORT",
+                description =
+                        "The id of a member, and the address at which the other members reach"
+                                + " it from"
+                                + " now on.")
+        private List<String> members;
+
+        @Override
+        CompletableFuture<ChangeResult> request(KvClient client) {
+            return client.cluster().update(addresses(members));
+        }
+
+        @Override
+        String summary() {
+            return "updated " + String.join(", ", addresses(members).keySet());
+        }
+    }
+}

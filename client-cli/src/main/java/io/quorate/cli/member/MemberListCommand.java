@@ -5,6 +5,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
 import io.quorate.cli.status.ClusterView;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 @Command(
@@ -60,10 +62,7 @@ final class MemberListCommand extends Subcommand {
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         ClusterView view = ClusterView.fetch(client, globals().endpoints());
-        if (wantsJson()) {
-            streams.line(json(view));
-            return ExitCode.DONE;
-        }
+        if (wantsJson()) return printJson(json -> fields(json, view));
         if (showsClocks) {
             clocks(view).print(streams);
             return ExitCode.DONE;
@@ -104,7 +103,7 @@ final class MemberListCommand extends Subcommand {
                     incarnation(peer),
                     peer.clientAddress().isEmpty() ? "?" : peer.clientAddress(),
                     peer.peerAddress(),
-                    liveness(peer));
+                    Text.lowerCase(peer.liveness()));
         }
         return table;
     }
@@ -112,16 +111,9 @@ final class MemberListCommand extends Subcommand {
     private static Table clocks(ClusterView view) {
         var table = new Table("ID", "OFFSET", "ERROR");
         for (Peer peer : view.best().members()) {
-            boolean isOff =
-                    peer.clock()
-                            .filter(
-                                    clock ->
-                                            clock.offset()
-                                                            .abs()
-                                                            .minus(clock.error())
-                                                            .compareTo(OFFSET_MAX)
-                                                    > 0)
-                            .isPresent();
+            Optional<Duration> certainOffset =
+                    peer.clock().map(clock -> clock.offset().abs().minus(clock.error()));
+            boolean isOff = certainOffset.orElse(Duration.ZERO).compareTo(OFFSET_MAX) > 0;
             table.row(
                     isOff ? Table.Tone.BAD : Table.Tone.PLAIN,
                     peer.id(),
@@ -158,10 +150,6 @@ final class MemberListCommand extends Subcommand {
         return peer.connected() ? "up" : "not connected";
     }
 
-    private static String liveness(Peer peer) {
-        return peer.liveness().name().toLowerCase(Locale.ROOT);
-    }
-
     private static long lag(ClusterView view, Peer peer) {
         return Math.max(0, view.best().lastIndex() - peer.matchIndex());
     }
@@ -176,49 +164,38 @@ final class MemberListCommand extends Subcommand {
         if (!view.isLeader()) {
             return "No leader is known: this is what " + best.header().node() + " knows.";
         }
-        return best.phase() == Phase.SETTLED || best.phase() == Phase.OTHER
-                ? ""
-                : "A change is under way: "
-                        + (best.phase() == Phase.JOINT
-                                ? "old and new voters decide together."
-                                : "new voters catch up.");
+        if (best.phase() == Phase.SETTLED || best.phase() == Phase.OTHER) return "";
+        return best.phase() == Phase.JOINT
+                ? "A change is under way: old and new voters decide together."
+                : "A change is under way: new voters catch up.";
     }
 
-    private String json(ClusterView view) {
+    private void fields(Json json, ClusterView view) {
         MemberStatus best = view.best();
-        var json =
-                new Json()
-                        .object()
-                        .field("phase", best.phase().name().toLowerCase(Locale.ROOT))
-                        .field("leader", best.leader())
-                        .field("seen_by", best.header().node())
-                        .list("members");
-        for (Peer peer : best.members()) {
-            json.object()
-                    .field("id", peer.id())
-                    .field("standing", word(peer.standing()))
-                    .field("next", word(peer.next()))
-                    .field("leader", peer.id().equals(best.leader()))
-                    .field("connected", peer.connected());
-            if (view.isLeader()) {
-                json.field("match_index", peer.matchIndex()).field("lag", lag(view, peer));
-            }
-            json.field("incarnation", incarnation(peer))
-                    .field("client_address", peer.clientAddress())
-                    .field("peer_address", peer.peerAddress())
-                    .field("liveness", liveness(peer));
-            peer.clock()
-                    .filter(_ -> showsClocks)
-                    .ifPresent(
-                            clock ->
-                                    json.field("clock_offset_micros", micros(clock.offset()))
-                                            .field("clock_error_micros", micros(clock.error())));
-            json.end();
-        }
-        json.endList().list("removed");
-        for (String id : best.removedIds()) json.value(id);
-        json.endList();
+        json.field("phase", Text.lowerCase(best.phase()))
+                .field("leader", best.leader())
+                .field("seen_by", best.header().node())
+                .objects("members", best.members(), peer -> fields(json, view, peer))
+                .field("removed", best.removedIds());
         if (best.writeQuorum() > 0) json.field("write_quorum", best.writeQuorum());
-        return json.header(best.header()).end().toString();
+        json.header(best.header());
+    }
+
+    private void fields(Json json, ClusterView view, Peer peer) {
+        json.field("id", peer.id())
+                .field("standing", word(peer.standing()))
+                .field("next", word(peer.next()))
+                .field("leader", peer.id().equals(view.best().leader()))
+                .field("connected", peer.connected());
+        if (view.isLeader()) {
+            json.field("match_index", peer.matchIndex()).field("lag", lag(view, peer));
+        }
+        json.field("incarnation", incarnation(peer))
+                .field("client_address", peer.clientAddress())
+                .field("peer_address", peer.peerAddress())
+                .field("liveness", Text.lowerCase(peer.liveness()));
+        if (!showsClocks || peer.clock().isEmpty()) return;
+        json.field("clock_offset_micros", micros(peer.clock().get().offset()))
+                .field("clock_error_micros", micros(peer.clock().get().error()));
     }
 }

@@ -11,14 +11,14 @@ public final class QuorumFormatter {
 
     private QuorumFormatter() {}
 
-    /** Where a write is now, as in "on n1 and n3". */
+    /** The members that have stored a write, as in "on n1 and n3". */
     static String describeWrite(QuorumReceipt write) {
         String hints = write.hints().isEmpty() ? "" : ", and as a hint on " + all(write.hints());
         String siblings = write.values() < 2 ? "" : "; the key has " + write.values() + " values";
         return "on " + all(write.replicas()) + hints + siblings;
     }
 
-    /** Who answered a read, and who was repaired. */
+    /** The replicas that answered a read, and the read repairs that they got. */
     static String describeRead(QuorumReceipt read) {
         var describe = new StringJoiner("; ", "", ".").add(all(read.replicas()) + " answered");
         if (read.repairs().isEmpty() && read.replicas().size() > 1) describe.add("they agreed");
@@ -54,15 +54,14 @@ public final class QuorumFormatter {
                 .field("context", receipt.context().toString())
                 .field("writes", receipt.writes())
                 .field("values", receipt.values())
-                .list("repairs");
-        for (QuorumReceipt.Repair repair : receipt.repairs()) {
-            json.object()
-                    .field("replica", repair.replica())
-                    .field("lacked", repair.lacked())
-                    .field("outdated", repair.outdated())
-                    .end();
-        }
-        json.endList().end();
+                .objects("repairs", receipt.repairs(), repair -> fields(json, repair))
+                .end();
+    }
+
+    private static void fields(Json json, QuorumReceipt.Repair repair) {
+        json.field("replica", repair.replica())
+                .field("lacked", repair.lacked())
+                .field("outdated", repair.outdated());
     }
 
     public static void fields(Json json, Ring ring) {
@@ -89,23 +88,27 @@ public final class QuorumFormatter {
     }
 
     public static String describe(Ring ring) {
-        return "N=%d R=%d W=%d, %s, on %s"
-                        .formatted(
-                                ring.copies(), ring.r(), ring.w(), rule(ring), all(ring.replicas()))
-                + ring.target()
-                        .map(
-                                its ->
-                                        "; changes to N=%d R=%d W=%d on %s"
-                                                .formatted(
-                                                        its.copies(),
-                                                        its.r(),
-                                                        its.w(),
-                                                        all(its.replicas())))
-                        .orElse("")
-                + (ring.joining().isEmpty() ? "" : "; joining: " + all(ring.joining()))
-                + (ring.leaving().isEmpty() ? "" : "; leaving: " + all(ring.leaving()))
-                + (ring.awaited().isEmpty() ? "" : "; waits for: " + all(ring.awaited()))
+        String text = sizes(ring.copies(), ring.r(), ring.w());
+        text += ", " + rule(ring) + ", on " + all(ring.replicas());
+        if (ring.target().isPresent()) {
+            var next = ring.target().get();
+            text += "; changes to " + sizes(next.copies(), next.r(), next.w());
+            text += " on " + all(next.replicas());
+        }
+        return text
+                + clause("joining", ring.joining())
+                + clause("leaving", ring.leaving())
+                + clause("waits for", ring.awaited())
                 + (ring.conflicts() == 0 ? "" : "; keys with several values: " + ring.conflicts());
+    }
+
+    private static String sizes(int copies, int r, int w) {
+        return "N=%d R=%d W=%d".formatted(copies, r, w);
+    }
+
+    /** The text "; LABEL: n1 and n2", or nothing if there are no members. */
+    public static String clause(String label, List<String> members) {
+        return members.isEmpty() ? "" : "; " + label + ": " + all(members);
     }
 
     private static String rule(Ring ring) {

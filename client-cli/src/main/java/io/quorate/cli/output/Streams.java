@@ -13,6 +13,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -96,6 +97,11 @@ public record Streams(
     /** Writes a line of text to standard output. */
     public void line(String text) throws BrokenStream {
         write((text + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes the line "LABEL: a, b" to standard output, or nothing if there are no names. */
+    public void listLine(String label, List<String> names) throws BrokenStream {
+        if (!names.isEmpty()) line(label + ": " + String.join(", ", names));
     }
 
     /** Writes a line of text to standard error. */

@@ -4,7 +4,6 @@ import io.quorate.cli.output.Json;
 import io.quorate.client.Standby;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 
 /** Formats the lags of a site's groups. */
@@ -16,14 +15,9 @@ final class LagFormatter {
         return String.format(Locale.ROOT, "%.1fs", Math.ceilDiv(lag.toMillis(), 100) / 10.0);
     }
 
-    /** Adds the lags to the JSON as a list. A lag that is not known has no field {@code lag_ms}. */
-    static Json json(Json json, List<Standby.Lag> lags) {
-        json.list("lags");
-        for (Standby.Lag lag : lags) {
-            json.object().field("group", lag.group()).field("keyspace", lag.keyspace());
-            lag.behind().ifPresent(behind -> json.field("lag_ms", behind.toMillis()));
-            json.end();
-        }
-        return json.endList();
+    /** Writes a group's lag as fields of the open object. An unknown lag has no {@code lag_ms}. */
+    static void fields(Json json, Standby.Lag lag) {
+        json.field("group", lag.group()).field("keyspace", lag.keyspace());
+        lag.behind().ifPresent(behind -> json.field("lag_ms", behind.toMillis()));
     }
 }

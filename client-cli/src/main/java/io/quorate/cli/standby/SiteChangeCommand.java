@@ -1,7 +1,6 @@
 package io.quorate.cli.standby;
 
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvException;
 import io.quorate.client.Standby;
 import io.quorate.client.core.Reason;
@@ -14,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** What the commands that make a site the primary one have in common. */
+/** A command that makes a standby site the primary site. */
 abstract class SiteChangeCommand extends Subcommand {
 
     /** How long a change may take to complete, beyond {@code --timeout}. */
@@ -29,8 +28,7 @@ abstract class SiteChangeCommand extends Subcommand {
      * Waits until a member reports that the site is primary and serving. On a timeout, prints an
      * error and returns empty.
      */
-    final Optional<Standby.Status> awaitPrimary(
-            Supplier<Standby.Status> ask, long epoch, Streams streams) {
+    final Optional<Standby.Status> awaitPrimary(Supplier<Standby.Status> ask, long epoch) {
         long deadline = System.nanoTime() + CHANGE_TIMEOUT.plus(globals().timeout()).toNanos();
         while (!wasInterrupted() && System.nanoTime() - deadline < 0) {
             try {
@@ -43,14 +41,10 @@ abstract class SiteChangeCommand extends Subcommand {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        streams.err()
-                .println(
-                        "kvctl standby: the change has begun, and site "
-                                + site
-                                + " does not serve all keyspaces yet. See 'kvctl standby status'."
-                                + " If the old site is lost, run 'kvctl standby promote "
-                                + site
-                                + "'.");
+        String state =
+                "the change has begun, and site " + site + " does not serve all keyspaces yet.";
+        String advice = "If the old site is lost, run 'kvctl standby promote " + site + "'.";
+        streams().error("kvctl standby: " + state + " See 'kvctl standby status'. " + advice);
         return Optional.empty();
     }
 

@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 @Command(
@@ -68,24 +68,24 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 withLongTimeout.promoteWithReport(site, coordinator, Standby.Mode.DRY_RUN);
         if (!wantsJson()) describe(plan, status, streams);
         if (isDryRun) {
-            if (wantsJson()) streams.line(json(plan, status, false));
+            if (wantsJson()) printJson(json -> fields(json, plan, status));
             return ExitCode.DONE;
         }
         if (asks && !plan.promotion().lags().isEmpty() && !isConfirmed(streams)) {
-            streams.err().println("kvctl standby promote: not confirmed; nothing was changed.");
+            printNote("not confirmed; nothing was changed.");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
 
+        Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;
         Standby.PromotionReport done;
         try {
-            done =
-                    withLongTimeout.promoteWithReport(
-                            site,
-                            coordinator,
-                            allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE);
+            done = withLongTimeout.promoteWithReport(site, coordinator, mode);
         } catch (KvException why) {
             if (why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why)) throw why;
-            return interrupted(why, streams);
+            String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
+            if (wantsJson()) streams.error(ErrorMessages.partlyJson("standby promote", why, facts));
+            else printNote(facts + ".");
+            return ExitCode.OUTCOME_UNKNOWN;
         }
         boolean isAsDescribed =
                 done.promotion().voters().equals(plan.promotion().voters())
@@ -93,13 +93,10 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                         && done.lastRevisions().equals(plan.lastRevisions());
         if (!wantsJson() && !isAsDescribed) describe(done, status, streams);
         long epoch = done.promotion().epoch();
-        if (awaitPrimary(() -> client.standby().status(coordinator), epoch, streams).isEmpty())
+        if (awaitPrimary(() -> client.standby().status(coordinator), epoch).isEmpty())
             return ExitCode.UNREACHABLE;
-        streams.line(
-                wantsJson()
-                        ? json(done, status, true)
-                        : site + " is the primary site, in epoch " + epoch);
-        return ExitCode.DONE;
+        String text = site + " is the primary site, in epoch " + epoch;
+        return print(text, json -> fields(json, done, status));
     }
 
     private boolean isConfirmed(Streams streams) throws IOException {
@@ -115,16 +112,6 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         return answer.toString().strip().equalsIgnoreCase("yes");
     }
 
-    private int interrupted(KvException why, Streams streams) {
-        String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
-        streams.err()
-                .println(
-                        wantsJson()
-                                ? ErrorMessages.partlyJson("standby promote", why, facts)
-                                : "kvctl standby promote: " + facts + ".");
-        return ExitCode.OUTCOME_UNKNOWN;
-    }
-
     /**
      * Picks the member that coordinates the promotion: a live member of the site, preferably the
      * one that reported the status. If the site has none, picks the reporting member anyway, which
@@ -132,17 +119,16 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
      */
     private Standby.Member coordinator(Standby.Status status) {
         String asked = status.header().node();
-        Comparator<Standby.Member> askedFirst =
-                Comparator.comparing(member -> !member.id().equals(asked));
-        Stream<Standby.Member> ofSite =
-                status.site(site).stream()
-                        .flatMap(its -> its.members().stream())
-                        .filter(member -> member.state() != Standby.State.DOWN);
-        return ofSite.min(askedFirst)
-                .orElseGet(
-                        () ->
-                                new Standby.Member(
-                                        asked, globals().endpoints().getFirst(), Standby.State.UP));
+        return members(status)
+                .filter(member -> member.state() != Standby.State.DOWN)
+                .min(Comparator.comparing(member -> !member.id().equals(asked)))
+                .orElse(
+                        new Standby.Member(
+                                asked, globals().endpoints().getFirst(), Standby.State.UP));
+    }
+
+    private Stream<Standby.Member> members(Standby.Status status) {
+        return status.site(site).stream().flatMap(its -> its.members().stream());
     }
 
     private void describe(Standby.PromotionReport report, Standby.Status status, Streams streams)
@@ -153,68 +139,54 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
             return;
         }
         var table = new Table("GROUP", "KEYSPACE", "MAY LOSE");
-        for (Standby.Lag lag : plan.lags())
-            table.row(
-                    Table.Tone.PLAIN,
-                    Integer.toString(lag.group()),
-                    lag.keyspace(),
+        for (Standby.Lag lag : plan.lags()) {
+            String time =
                     lag.behind()
-                            .map(behind -> "the writes of the last " + LagFormatter.seconds(behind))
-                            .orElse("the writes of an unknown time"));
+                            .map(LagFormatter::seconds)
+                            .map(text -> "the last " + text)
+                            .orElse("an unknown time");
+            table.row(Integer.toString(lag.group()), lag.keyspace(), "the writes of " + time);
+        }
         table.print(streams);
-        if (!report.lastRevisions().isEmpty())
-            streams.line(
-                    "last revisions that stay: "
-                            + new TreeMap<>(report.lastRevisions())
-                                    .entrySet().stream()
-                                            .map(its -> its.getKey() + " " + its.getValue())
-                                            .collect(Collectors.joining(", ")));
-        if (!plan.emptiedKeyspaces().isEmpty())
-            streams.line(
-                    "quorum keyspaces, which have no standby and will be empty: "
-                            + String.join(", ", plan.emptiedKeyspaces()));
-        if (!plan.tornKeyspaces().isEmpty())
-            streams.line(
-                    "keyspaces with only parts of some transactions across groups: "
-                            + String.join(", ", plan.tornKeyspaces()));
-        List<String> leftOut = leftOut(plan, status);
-        if (!leftOut.isEmpty())
-            streams.line(
-                    "left out, because they are down, corrupt or without disk space: "
-                            + String.join(", ", leftOut));
-        streams.line(
-                "members that go on: "
-                        + String.join(", ", plan.voters())
-                        + "; all others are removed");
+        List<String> revisions = new ArrayList<>();
+        new TreeMap<>(report.lastRevisions())
+                .forEach((keyspace, revision) -> revisions.add(keyspace + " " + revision));
+        streams.listLine("last revisions that stay", revisions);
+        streams.listLine(
+                "quorum keyspaces, which have no standby and will be empty",
+                plan.emptiedKeyspaces());
+        streams.listLine(
+                "keyspaces with only parts of some transactions across groups",
+                plan.tornKeyspaces());
+        streams.listLine(
+                "left out, because they are down, corrupt or without disk space",
+                leftOut(plan, status));
+        String voters = String.join(", ", plan.voters());
+        streams.line("members that go on: " + voters + "; all others are removed");
         streams.flush();
     }
 
     /** The members of the site that the promotion removes. */
     private List<String> leftOut(Standby.Promotion plan, Standby.Status status) {
-        return status.site(site).stream()
-                .flatMap(its -> its.members().stream())
+        return members(status)
                 .map(Standby.Member::id)
                 .filter(id -> !plan.voters().contains(id))
                 .toList();
     }
 
-    private String json(Standby.PromotionReport report, Standby.Status status, boolean isDone) {
+    private void fields(Json json, Standby.PromotionReport report, Standby.Status status) {
         Standby.Promotion plan = report.promotion();
-        Json json =
-                new Json()
-                        .object()
-                        .field("site", site)
-                        .field("promoted", isDone)
-                        .field("epoch", plan.epoch())
-                        .field("voters", plan.voters())
-                        .field("left_out", leftOut(plan, status));
-        LagFormatter.json(json, plan.lags()).object("last_revisions");
+        json.field("site", site)
+                .field("promoted", !isDryRun)
+                .field("epoch", plan.epoch())
+                .field("voters", plan.voters())
+                .field("left_out", leftOut(plan, status))
+                .objects("lags", plan.lags(), lag -> LagFormatter.fields(json, lag))
+                .object("last_revisions");
         new TreeMap<>(report.lastRevisions())
                 .forEach((keyspace, revision) -> json.field(keyspace, revision.longValue()));
-        return json.end()
+        json.end()
                 .field("torn_keyspaces", plan.tornKeyspaces())
-                .field("emptied_keyspaces", plan.emptiedKeyspaces())
-                .end()
-                .toString();
+                .field("emptied_keyspaces", plan.emptiedKeyspaces());
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
 import io.quorate.client.KvClient;
 import io.quorate.client.Standby;
 
@@ -12,7 +13,6 @@ import picocli.CommandLine.Command;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 @Command(
@@ -32,7 +32,7 @@ final class StandbyStatusCommand extends Subcommand {
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         Standby.Status status = client.standby().status();
-        if (wantsJson()) streams.line(json(status));
+        if (wantsJson()) printJson(json -> fields(json, status));
         else if (status.sites().isEmpty())
             streams.line("the cluster has no sites: see 'kvd --site'");
         else print(status, streams);
@@ -54,7 +54,6 @@ final class StandbyStatusCommand extends Subcommand {
                             .collect(Collectors.joining(", ")));
             for (Standby.Lag lag : site.lags())
                 lags.row(
-                        Table.Tone.PLAIN,
                         site.name(),
                         Integer.toString(lag.group()),
                         lag.keyspace(),
@@ -69,14 +68,8 @@ final class StandbyStatusCommand extends Subcommand {
         streams.line(
                 "standby timeout: " + status.timeout().map(LagFormatter::seconds).orElse("off"));
         if (status.isSwitchingOver()) streams.line("a switchover is under way");
-        if (!status.quorumKeyspaces().isEmpty())
-            streams.line(
-                    "quorum keyspaces, which have no standby: "
-                            + String.join(", ", status.quorumKeyspaces()));
-        if (!status.movingKeyspaces().isEmpty())
-            streams.line(
-                    "still moving to the primary site: "
-                            + String.join(", ", status.movingKeyspaces()));
+        streams.listLine("quorum keyspaces, which have no standby", status.quorumKeyspaces());
+        streams.listLine("still moving to the primary site", status.movingKeyspaces());
         if (status.fence().isPresent())
             streams.line(status.header().node() + " " + status.fence().get());
     }
@@ -88,32 +81,27 @@ final class StandbyStatusCommand extends Subcommand {
     private static String member(Standby.Member member) {
         return member.state() == Standby.State.UP
                 ? member.id()
-                : member.id() + " (" + state(member) + ")";
+                : member.id() + " (" + Text.lowerCase(member.state()) + ")";
     }
 
-    private static String state(Standby.Member member) {
-        return member.state().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static String json(Standby.Status status) {
-        Json json = new Json().object().list("sites");
-        for (Standby.Site site : status.sites()) {
-            json.object().field("name", site.name()).field("role", role(site)).list("members");
-            site.members()
-                    .forEach(
-                            member ->
-                                    json.object()
-                                            .field("id", member.id())
-                                            .field("state", state(member))
-                                            .end());
-            LagFormatter.json(json.endList(), site.lags()).end();
-        }
-        json.endList()
+    private static void fields(Json json, Standby.Status status) {
+        json.objects("sites", status.sites(), site -> fields(json, site))
                 .field("standby_timeout_ms", status.timeout().orElse(Duration.ZERO).toMillis())
                 .field("switching_over", status.isSwitchingOver())
                 .field("quorum_keyspaces", status.quorumKeyspaces())
                 .field("moving_keyspaces", status.movingKeyspaces());
         status.fence().ifPresent(why -> json.field("fence", why));
-        return json.header(status.header()).end().toString();
+        json.header(status.header());
+    }
+
+    private static void fields(Json json, Standby.Site site) {
+        json.field("name", site.name()).field("role", role(site));
+        json.objects(
+                "members",
+                site.members(),
+                member ->
+                        json.field("id", member.id())
+                                .field("state", Text.lowerCase(member.state())));
+        json.objects("lags", site.lags(), lag -> LagFormatter.fields(json, lag));
     }
 }

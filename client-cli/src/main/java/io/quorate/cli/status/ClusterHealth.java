@@ -1,6 +1,7 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.Json;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.GroupStatus;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
  * Whether a cluster serves its clients, and what is wrong with its members.
  *
  * @param serves whether a majority has confirmed a leader
- * @param leader its id; empty if no member knows one
- * @param problems in words
+ * @param leader the leader's id; empty if no member knows one
+ * @param problems a short text for each problem, such as "n3 does not answer"
  */
 public record ClusterHealth(boolean serves, String leader, List<String> problems) {
 
@@ -45,22 +46,14 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
             problems.add(ErrorMessages.cause(why));
         }
         MemberStatuses cluster = MemberStatuses.fetch(client, endpoints);
-        List<MemberStatus> statuses = cluster.statuses();
-        Optional<MemberStatus> best = statuses.stream().max(ClusterView.MOST_UP_TO_DATE);
+        Optional<MemberStatus> best = cluster.mostUpToDate();
         String leader = best.map(MemberStatus::leader).orElse("");
         boolean serves = problems.isEmpty() && !leader.isEmpty();
+        List<String> reachable = new ArrayList<>();
         for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
             problems.addAll(problems(member.id(), cluster, confirmed));
+            if (cluster.statusOf(member.id()).isPresent()) reachable.add(member.id());
         }
-        List<String> reachable =
-                best.stream()
-                        .flatMap(status -> status.members().stream())
-                        .map(MemberStatus.Peer::id)
-                        .filter(
-                                id ->
-                                        statuses.stream()
-                                                .anyMatch(each -> each.header().node().equals(id)))
-                        .toList();
         for (GroupView group : GroupView.fetch(client, cluster)) {
             if (group.number() != Groups.FIRST) problems.addAll(problems(group, reachable));
         }
@@ -75,11 +68,8 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
     public static long confirmedRevision(KvClient client, String keyspace) {
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
         try {
-            return client.with(latest)
-                    .keyspace(keyspace)
-                    .get(Bytes.utf8("any"))
-                    .header()
-                    .revision();
+            KvClient reader = client.with(latest).keyspace(keyspace);
+            return reader.get(Bytes.utf8("any")).header().revision();
         } catch (KvException why) {
             if (!ErrorMessages.isDenial(why)) throw why;
             // Fall back to keyspace metadata: also a linearizable read, but it needs no right to
@@ -91,10 +81,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
     }
 
     private static List<String> problems(String id, MemberStatuses cluster, long confirmed) {
-        Optional<MemberStatus> own =
-                cluster.statuses().stream()
-                        .filter(each -> each.header().node().equals(id))
-                        .findFirst();
+        Optional<MemberStatus> own = cluster.statusOf(id);
         if (own.isEmpty()) return List.of(id + whyNoStatus(id, cluster));
         long lag = confirmed - own.get().header().revision();
         return Stream.concat(
@@ -142,15 +129,19 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
     }
 
     /** The health as one word for scripts: healthy, degraded or unavailable. */
-    String verdict() {
+    private String verdict() {
         if (!serves) return "unavailable";
         return problems.isEmpty() ? "healthy" : "degraded";
     }
 
-    /** One line for people. */
+    /** The verdict, the leader and the problems as one line of text. */
     String summary() {
         List<String> facts = new ArrayList<>(problems);
         if (serves) facts.addFirst(leader + " leads");
         return verdict() + ": " + String.join("; ", facts);
+    }
+
+    void fields(Json json) {
+        json.field("health", verdict()).field("leader", leader).field("problems", problems);
     }
 }

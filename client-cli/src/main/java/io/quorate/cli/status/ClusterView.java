@@ -6,8 +6,6 @@ import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Phase;
 import io.quorate.client.MemberStatus.Role;
 
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,14 +14,8 @@ import java.util.concurrent.CompletableFuture;
  * member that has committed most.
  *
  * @param best the status of that member
- * @param isLeader whether that member is a leader; only a leader knows how far the others are
  */
-public record ClusterView(MemberStatus best, boolean isLeader) {
-
-    public static final Comparator<MemberStatus> MOST_UP_TO_DATE =
-            Comparator.<MemberStatus>comparingInt(status -> status.role() == Role.LEADER ? 1 : 0)
-                    .thenComparingLong(status -> status.header().term())
-                    .thenComparingLong(MemberStatus::commitIndex);
+public record ClusterView(MemberStatus best) {
 
     /**
      * Asks the endpoints, and the members that they name.
@@ -31,10 +23,8 @@ public record ClusterView(MemberStatus best, boolean isLeader) {
      * @throws KvException if no member answers
      */
     public static ClusterView fetch(KvClient client, List<String> endpoints) {
-        MemberStatus best =
-                Collections.max(
-                        MemberStatuses.require(client, endpoints).statuses(), MOST_UP_TO_DATE);
-        return new ClusterView(best, best.role() == Role.LEADER);
+        return new ClusterView(
+                MemberStatuses.require(client, endpoints).mostUpToDate().orElseThrow());
     }
 
     /**
@@ -58,7 +48,13 @@ public record ClusterView(MemberStatus best, boolean isLeader) {
                 .handle((_, failed) -> failed == null ? one.address() : endpoint);
     }
 
+    /** Whether a leader gave this view. Only a leader knows the other members' progress. */
+    public boolean isLeader() {
+        return best.role() == Role.LEADER;
+    }
+
+    /** Whether a leader reports that no membership change is under way. */
     public boolean isSettled() {
-        return isLeader && best.phase() == Phase.SETTLED;
+        return isLeader() && best.phase() == Phase.SETTLED;
     }
 }

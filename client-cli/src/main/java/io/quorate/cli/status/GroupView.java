@@ -1,5 +1,6 @@
 package io.quorate.cli.status;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
@@ -7,12 +8,13 @@ import io.quorate.client.GroupList;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -24,17 +26,12 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
     /** Fetches the groups from the members that answered, in order. Old releases list no groups. */
     static List<GroupView> fetch(KvClient client, MemberStatuses cluster) {
-        var asked =
-                cluster.rows().stream()
-                        .filter(one -> one.status().isPresent())
-                        .map(
-                                one ->
-                                        one.through(client)
-                                                .groups()
-                                                .listAsync(one.address())
-                                                .handle((list, _) -> Optional.ofNullable(list)))
-                        .toList();
-        return of(asked.stream().flatMap(response -> response.join().stream()).toList());
+        List<CompletableFuture<GroupList>> asked = new ArrayList<>();
+        for (MemberStatuses.Row row : cluster.rows()) {
+            if (row.status().isPresent())
+                asked.add(row.through(client).groups().listAsync(row.address()));
+        }
+        return of(Futures.successful(asked));
     }
 
     /**
@@ -146,9 +143,7 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
                 .field("revision", best.revision())
                 .field("lag", lag())
                 .field("store_bytes", best.storeBytes())
-                .list("voters");
-        best.voters().forEach(json::value);
-        json.endList();
+                .field("voters", best.voters());
         return best.whyBehind().isEmpty() ? json : json.field("why_behind", best.whyBehind());
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 
@@ -34,16 +33,9 @@ public final class HealthCommand extends Subcommand {
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         ClusterHealth health = ClusterHealth.of(client, globals().endpoints());
-        streams.line(wantsJson() ? json(health) : health.summary());
+        print(health.summary(), health::fields);
         if (!health.serves()) return ExitCode.UNREACHABLE;
         boolean isEnough = !needsAll || health.problems().isEmpty();
         return isEnough ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
-    }
-
-    private static String json(ClusterHealth health) {
-        var json = new Json().object().field("health", health.verdict());
-        json.field("leader", health.leader()).list("problems");
-        health.problems().forEach(json::value);
-        return json.endList().end().toString();
     }
 }

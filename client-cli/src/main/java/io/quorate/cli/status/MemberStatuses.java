@@ -2,18 +2,22 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.base.GlobalOptions;
 import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Text;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +26,11 @@ import java.util.stream.Stream;
  * @param rows in the order in which kvctl asked
  */
 public record MemberStatuses(List<Row> rows) {
+
+    private static final Comparator<MemberStatus> PROGRESS =
+            Comparator.comparing((MemberStatus status) -> status.role() == MemberStatus.Role.LEADER)
+                    .thenComparingLong(status -> status.header().term())
+                    .thenComparingLong(MemberStatus::commitIndex);
 
     /**
      * The status of a member, or why there is none.
@@ -37,6 +46,10 @@ public record MemberStatuses(List<Row> rows) {
             Optional<MemberStatus> status,
             Optional<KvException> failure,
             long nanos) {
+
+        private Row withId(String member) {
+            return new Row(member, address, status, failure, nanos);
+        }
 
         /** Why there is no status, in words. */
         String problem() {
@@ -61,17 +74,10 @@ public record MemberStatuses(List<Row> rows) {
                         all(
                                 endpoints.stream()
                                         .distinct()
-                                        .map(address -> requestStatus(client, "", address))));
+                                        .map(at -> requestStatus(client, "", at))));
         if (!first.anyResponded()) first.checkIsNotDenied();
         List<Row> others =
-                all(
-                        first.missingMembers().stream()
-                                .map(
-                                        peer ->
-                                                requestStatus(
-                                                        client.atMember(peer.id()),
-                                                        peer.id(),
-                                                        peer.clientAddress())));
+                all(first.missingMembers().stream().map(peer -> requestStatus(client, peer)));
         var cluster =
                 new MemberStatuses(Stream.concat(first.rows.stream(), others.stream()).toList());
         boolean byDefault = endpoints.equals(List.of(GlobalOptions.ENDPOINTS_DEFAULT.split(",")));
@@ -101,6 +107,10 @@ public record MemberStatuses(List<Row> rows) {
     /** Starts all requests, and then waits for their rows. */
     private static List<Row> all(Stream<CompletableFuture<Row>> asked) {
         return asked.toList().stream().map(CompletableFuture::join).toList();
+    }
+
+    private static CompletableFuture<Row> requestStatus(KvClient client, Peer peer) {
+        return requestStatus(client.atMember(peer.id()), peer.id(), peer.clientAddress());
     }
 
     private static CompletableFuture<Row> requestStatus(
@@ -151,25 +161,23 @@ public record MemberStatuses(List<Row> rows) {
         for (Row one : rows) {
             if (one.status().isPresent()) byId.putIfAbsent(one.id(), one);
         }
-        for (Row one : rows) {
-            nameOf(one)
-                    .ifPresent(
-                            id ->
-                                    byId.putIfAbsent(
-                                            id,
-                                            new Row(
-                                                    id,
-                                                    one.address(),
-                                                    one.status(),
-                                                    one.failure(),
-                                                    one.nanos())));
-        }
+        for (Row one : rows) nameOf(one).ifPresent(id -> byId.putIfAbsent(id, one.withId(id)));
         return List.copyOf(byId.values());
     }
 
     /** The statuses of the members that answered. */
     public List<MemberStatus> statuses() {
         return rows.stream().flatMap(one -> one.status().stream()).toList();
+    }
+
+    /** The status of the leader of the latest term or, without one, of the most advanced member. */
+    public Optional<MemberStatus> mostUpToDate() {
+        return statuses().stream().max(PROGRESS);
+    }
+
+    /** The status of a member; empty if the member did not answer. */
+    Optional<MemberStatus> statusOf(String id) {
+        return statuses().stream().filter(status -> status.header().node().equals(id)).findFirst();
     }
 
     /**
@@ -191,14 +199,24 @@ public record MemberStatuses(List<Row> rows) {
                 .toList();
     }
 
-    /** The highest commit index that any member knows. */
-    long commitMax() {
-        return statuses().stream().mapToLong(MemberStatus::commitIndex).max().orElse(0);
+    /** How many log entries a member's state is behind the highest commit index of any member. */
+    long lag(MemberStatus status) {
+        return Math.max(0, max(MemberStatus::commitIndex) - status.appliedIndex());
     }
 
-    /** How many log entries a member's state is behind {@link #commitMax}. */
-    long lag(MemberStatus status) {
-        return Math.max(0, commitMax() - status.appliedIndex());
+    /** The highest value that any member reports; 0 if none answered. */
+    long max(ToLongFunction<MemberStatus> value) {
+        return statuses().stream().mapToLong(value).max().orElse(0);
+    }
+
+    /** Writes a member's role and log position as fields of the open object. */
+    void progressFields(Json json, MemberStatus status) {
+        json.field("role", Text.lowerCase(status.role()))
+                .field("term", status.header().term())
+                .field("leader", status.leader())
+                .field("commit_index", status.commitIndex())
+                .field("applied_index", status.appliedIndex())
+                .field("lag", lag(status));
     }
 
     /** The consensus engine's word for a leader's term: "term" in Raft, "ballot" in Paxos. */

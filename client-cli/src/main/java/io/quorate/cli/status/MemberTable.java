@@ -1,6 +1,7 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
 import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.MemberStatus;
 
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
@@ -26,11 +28,11 @@ final class MemberTable {
     MemberTable(MemberStatuses cluster) {
         this.cluster = cluster;
         column("ID", (row, _) -> id(row));
-        column("ROLE", (_, status) -> role(status));
+        column("ROLE", (_, status) -> Text.lowerCase(status.role()));
         column(cluster.termLabel().toUpperCase(Locale.ROOT), (_, status) -> status.header().term());
     }
 
-    /** Adds a column, whose cells are those of the members that responded. */
+    /** Adds a column. The function gives the cell of each member that answered. */
     MemberTable column(String title, BiFunction<Row, MemberStatus, Object> cell) {
         columns.put(title, cell);
         return this;
@@ -52,10 +54,9 @@ final class MemberTable {
         column("VERSION", (_, status) -> status.version());
         var table = new Table(columns.keySet().toArray(String[]::new));
         for (Row row : cluster.rows()) {
-            row.status()
-                    .ifPresentOrElse(
-                            status -> table.row(tone(status), cells(row, status)),
-                            () -> table.row(Table.Tone.BAD, cellsIfDown(row)));
+            Optional<MemberStatus> status = row.status();
+            if (status.isPresent()) table.row(tone(status.get()), cells(row, status.get()));
+            else table.row(Table.Tone.BAD, cellsIfDown(row));
         }
         return table;
     }
@@ -77,10 +78,6 @@ final class MemberTable {
 
     private String id(Row row) {
         return cluster.nameOf(row).orElse("?");
-    }
-
-    static String role(MemberStatus status) {
-        return status.role().name().toLowerCase(Locale.ROOT);
     }
 
     private static Table.Tone tone(MemberStatus status) {

@@ -14,11 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 
 @Command(
         name = "status",
@@ -61,7 +61,7 @@ public final class StatusCommand extends Subcommand {
                         : Optional.empty();
         MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
         List<GroupView> groups = GroupView.fetch(client, cluster);
-        if (wantsJson()) streams.line(json(cluster, groups));
+        if (wantsJson()) printJson(json -> fields(json, cluster, groups));
         else print(cluster, groups, streams);
         if (health.isPresent() && !health.get().serves()) {
             streams.flush();
@@ -70,10 +70,9 @@ public final class StatusCommand extends Subcommand {
         }
         if (cluster.anyResponded()) return ExitCode.DONE;
         if (!wantsJson()) {
-            streams.err()
-                    .println(
-                            "kvctl status: no member answered. Check that kvd runs there, or name"
-                                    + " other members with --endpoints.");
+            printNote(
+                    "no member answered. Check that kvd runs there, or name other members with"
+                            + " --endpoints.");
         }
         return ExitCode.UNREACHABLE;
     }
@@ -93,19 +92,14 @@ public final class StatusCommand extends Subcommand {
      */
     private static void printBuildCommits(MemberStatuses cluster, Streams streams)
             throws IOException {
-        Map<String, StringJoiner> members = new LinkedHashMap<>();
-        for (Row one : cluster.rows()) {
-            one.status()
-                    .filter(status -> !status.buildCommit().isEmpty())
-                    .ifPresent(
-                            status ->
-                                    members.computeIfAbsent(
-                                                    status.buildCommit(),
-                                                    _ -> new StringJoiner(", "))
-                                            .add(status.header().node()));
+        Map<String, List<String>> members = new LinkedHashMap<>();
+        for (MemberStatus status : cluster.statuses()) {
+            if (status.buildCommit().isEmpty()) continue;
+            members.computeIfAbsent(status.buildCommit(), _ -> new ArrayList<>())
+                    .add(status.header().node());
         }
         for (var commit : members.entrySet()) {
-            streams.line("Built from commit " + commit.getKey() + ": " + commit.getValue());
+            streams.listLine("Built from commit " + commit.getKey(), commit.getValue());
         }
     }
 
@@ -128,41 +122,27 @@ public final class StatusCommand extends Subcommand {
                 .orElse("");
     }
 
-    private static String json(MemberStatuses cluster, List<GroupView> groups) {
-        Json json = members(new Json().object(), cluster);
-        if (groups.size() > 1) {
-            json.list("groups");
-            groups.forEach(group -> group.fields(json.object()).end());
-            json.endList();
-        }
-        return json.end().toString();
+    private static void fields(Json json, MemberStatuses cluster, List<GroupView> groups) {
+        members(json, cluster);
+        if (groups.size() > 1) json.objects("groups", groups, group -> group.fields(json));
     }
 
     /** Adds the list of members to the object that is open. */
-    public static Json members(Json json, MemberStatuses cluster) {
-        json.list("members");
-        for (Row one : cluster.rows()) {
-            json.object().field("address", one.address()).field("up", one.status().isPresent());
-            if (one.status().isPresent()) {
-                fields(json, one.status().get(), cluster.lag(one.status().get()));
-            } else {
-                json.field("problem", one.problem());
-                cluster.nameOf(one).ifPresent(id -> json.field("id", id));
-            }
-            json.end();
-        }
-        return json.endList();
+    public static void members(Json json, MemberStatuses cluster) {
+        json.objects("members", cluster.rows(), row -> fields(json, cluster, row));
     }
 
-    private static void fields(Json json, MemberStatus status, long lag) {
-        json.field("id", status.header().node())
-                .field("role", MemberTable.role(status))
-                .field("term", status.header().term())
-                .field("leader", status.leader())
-                .field("commit_index", status.commitIndex())
-                .field("applied_index", status.appliedIndex())
-                .field("lag", lag)
-                .field("last_index", status.lastIndex())
+    private static void fields(Json json, MemberStatuses cluster, Row row) {
+        json.field("address", row.address()).field("up", row.status().isPresent());
+        if (row.status().isEmpty()) {
+            json.field("problem", row.problem());
+            cluster.nameOf(row).ifPresent(id -> json.field("id", id));
+            return;
+        }
+        MemberStatus status = row.status().get();
+        json.field("id", status.header().node());
+        cluster.progressFields(json, status);
+        json.field("last_index", status.lastIndex())
                 .field("last_term", status.lastTerm())
                 .field("first_index", status.firstIndex())
                 .field("journal_bytes", status.journalBytes())
@@ -173,18 +153,17 @@ public final class StatusCommand extends Subcommand {
                 .field("cluster_version", Math.min(status.clusterVersion(), VERSION_WITH_GROUPS))
                 .field("feature_level", status.clusterVersion())
                 .field("engine", status.engine())
-                .list("members");
-        for (Peer peer : status.members()) {
-            json.object()
-                    .field("id", peer.id())
-                    .field("client_address", peer.clientAddress())
-                    .field("peer_address", peer.peerAddress())
-                    .field("learner", peer.learner())
-                    .field("connected", peer.connected())
-                    .field("match_index", peer.matchIndex())
-                    .end();
-        }
-        json.endList().header(status.header());
+                .objects("members", status.members(), peer -> fields(json, peer))
+                .header(status.header());
         if (!status.buildCommit().isEmpty()) json.field("build_commit", status.buildCommit());
+    }
+
+    private static void fields(Json json, Peer peer) {
+        json.field("id", peer.id())
+                .field("client_address", peer.clientAddress())
+                .field("peer_address", peer.peerAddress())
+                .field("learner", peer.learner())
+                .field("connected", peer.connected())
+                .field("match_index", peer.matchIndex());
     }
 }

@@ -82,7 +82,7 @@ public final class TopCommand extends Subcommand {
 
     private void show(TopView view, Streams streams) throws IOException {
         if (wantsJson()) {
-            streams.line(view.json());
+            printJson(view::fields);
         } else {
             if (streams.outIsTerminal()) streams.write(HOME_AND_CLEAR.getBytes(UTF_8));
             view.print(streams);

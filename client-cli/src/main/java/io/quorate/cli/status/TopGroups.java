@@ -1,5 +1,7 @@
 package io.quorate.cli.status;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
@@ -7,7 +9,6 @@ import io.quorate.cli.output.Table;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The groups in {@code kvctl top}, which shows none if there is only group 1.
@@ -21,15 +22,11 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 
     /** The next refresh, with the rates since this one. */
     TopGroups next(List<GroupView> later, double seconds) {
-        var before = new TreeMap<Integer, Long>();
-        groups.forEach(group -> before.put(group.number(), group.best().appliedIndex()));
-        var since = new TreeMap<Integer, Double>();
-        for (GroupView group : later) {
-            if (!before.containsKey(group.number())) continue;
-            long entries = group.best().appliedIndex() - before.get(group.number());
-            since.put(group.number(), Math.max(0, entries) / seconds);
-        }
-        return new TopGroups(later, since);
+        return new TopGroups(later, TopView.rates(applied(groups), applied(later), seconds));
+    }
+
+    private static Map<Integer, Long> applied(List<GroupView> groups) {
+        return groups.stream().collect(toMap(GroupView::number, it -> it.best().appliedIndex()));
     }
 
     private double rate(GroupView group) {
@@ -57,12 +54,11 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     }
 
     /** Adds all groups to the object that is open. */
-    Json fields(Json json) {
-        if (groups.size() <= 1) return json;
-        json.list("groups");
-        for (GroupView group : groups) {
-            group.fields(json.object()).field("entries_per_second", rate(group), 1).end();
-        }
-        return json.endList();
+    void fields(Json json) {
+        if (groups.size() <= 1) return;
+        json.objects(
+                "groups",
+                groups,
+                group -> group.fields(json).field("entries_per_second", rate(group), 1));
     }
 }

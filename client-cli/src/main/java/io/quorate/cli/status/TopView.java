@@ -6,6 +6,7 @@ import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.MemberStatus;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,15 +29,18 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
     /** The next view, with the rates since this one. */
     TopView next(MemberStatuses now, List<GroupView> groupsNow, long nowNanos) {
         double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
-        Map<String, Long> before = applied(cluster);
-        var rates = new TreeMap<String, Double>();
-        applied(now)
-                .forEach(
-                        (id, applied) -> {
-                            if (!before.containsKey(id)) return;
-                            rates.put(id, Math.max(0, applied - before.get(id)) / seconds);
-                        });
+        Map<String, Double> rates = rates(applied(cluster), applied(now), seconds);
         return new TopView(now, nowNanos, rates, groups.next(groupsNow, seconds));
+    }
+
+    /** Entries per second, for each member or group that has an applied index in both maps. */
+    static <K> Map<K, Double> rates(Map<K, Long> before, Map<K, Long> now, double seconds) {
+        var rates = new HashMap<K, Double>();
+        for (K key : before.keySet()) {
+            if (now.containsKey(key))
+                rates.put(key, Math.max(0, now.get(key) - before.get(key)) / seconds);
+        }
+        return rates;
     }
 
     private static Map<String, Long> applied(MemberStatuses cluster) {
@@ -61,14 +65,11 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
     }
 
     private long term() {
-        return cluster.statuses().stream().mapToLong(now -> now.header().term()).max().orElse(0);
+        return cluster.max(status -> status.header().term());
     }
 
     private long revision() {
-        return cluster.statuses().stream()
-                .mapToLong(now -> now.header().revision())
-                .max()
-                .orElse(0);
+        return cluster.max(status -> status.header().revision());
     }
 
     void print(Streams streams) throws Streams.BrokenStream {
@@ -104,43 +105,29 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
         return decimal(bytes / 1024.0 / 1024.0) + " MiB";
     }
 
-    /**
-     * One line of JSON. Fields that mean the same as in {@code kvctl status -o json} have the same
-     * names.
-     */
-    String json() {
-        var json =
-                new Json()
-                        .object()
-                        .field("leader", leader())
-                        .field("term", term())
-                        .field("revision", revision())
-                        .field("entries_per_second", entriesPerSecond(), 1)
-                        .list("members");
-        for (Row one : cluster.rows()) {
-            String id = cluster.nameOf(one).orElse("");
-            json.object()
-                    .field("address", one.address())
-                    .field("up", one.status().isPresent())
-                    .field("id", id);
-            if (one.status().isPresent()) fields(json, id, one.status().get(), one.nanos());
-            else json.field("problem", one.problem());
-            json.end();
-        }
-        return groups.fields(json.endList()).end().toString();
+    /** Writes the view as JSON. A field that {@code kvctl status} also has keeps its name. */
+    void fields(Json json) {
+        json.field("leader", leader())
+                .field("term", term())
+                .field("revision", revision())
+                .field("entries_per_second", entriesPerSecond(), 1)
+                .objects("members", cluster.rows(), row -> fields(json, row));
+        groups.fields(json);
     }
 
-    private void fields(Json json, String id, MemberStatus status, long nanos) {
-        json.field("role", MemberTable.role(status))
-                .field("term", status.header().term())
-                .field("leader", status.leader())
-                .field("commit_index", status.commitIndex())
-                .field("applied_index", status.appliedIndex())
-                .field("lag", cluster.lag(status));
+    private void fields(Json json, Row row) {
+        String id = cluster.nameOf(row).orElse("");
+        json.field("address", row.address()).field("up", row.status().isPresent()).field("id", id);
+        if (row.status().isEmpty()) {
+            json.field("problem", row.problem());
+            return;
+        }
+        MemberStatus status = row.status().get();
+        cluster.progressFields(json, status);
         rate(id).ifPresent(rate -> json.field("entries_per_second", rate, 1));
         json.field("journal_bytes", status.journalBytes())
                 .field("store_bytes", status.storeBytes())
-                .field("answer_ms", nanos / 1e6, 1)
+                .field("answer_ms", row.nanos() / 1e6, 1)
                 .field("version", status.version());
     }
 }

@@ -1,0 +1,12 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.cli.base.Subcommand;
+
+import picocli.CommandLine.Parameters;
+
+/** A command whose argument names a keyspace. */
+abstract class NamedKeyspaceCommand extends Subcommand {
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
+    String name;
+}
