@@ -13,6 +13,9 @@ import java.util.Set;
  */
 public final class ErrorMessages {
 
+    /** What a reason means, and the exit code of a command that was not done for that reason. */
+    private record Summary(int exitCode, String description) {}
+
     private ErrorMessages() {}
 
     /** Whether the failure is one of authentication or authorization. */
@@ -25,61 +28,7 @@ public final class ErrorMessages {
         return switch (why.outcome()) {
             case DONE -> ExitCode.DONE;
             case UNKNOWN -> ExitCode.OUTCOME_UNKNOWN;
-            case NOT_DONE ->
-                    switch (why.reason()) {
-                        case INVALID,
-                                UNSUPPORTED,
-                                KEYSPACE_NOT_FOUND,
-                                NO_SPACE,
-                                OVERLOADED,
-                                CHANGE_IN_PROGRESS,
-                                WOULD_LOSE_QUORUM,
-                                WOULD_LOSE_SOUND_MAJORITY,
-                                UNFIT_CHANGE,
-                                NOT_HANDED_OVER,
-                                FUTURE_REVISION,
-                                FOREIGN_TOKEN,
-                                OTHER_EPOCH,
-                                FUTURE_FLOOR,
-                                TOO_LARGE,
-                                CLIENT_UNKNOWN,
-                                SEQUENCE_SKIPPED,
-                                ANSWER_NOT_KEPT,
-                                COMPACTED,
-                                LEASE_NOT_FOUND,
-                                LEASE_EXISTS,
-                                FENCE_STALE,
-                                STATES_DIVIDED,
-                                KEYSPACE_EXISTS,
-                                SIBLINGS_FULL,
-                                OVERFLOW,
-                                KEY_LOCKED,
-                                TXN_ABORTED,
-                                KEYSPACE_FULL,
-                                UNAUTHENTICATED,
-                                PERMISSION_DENIED,
-                                USERS_OFF,
-                                ACCOUNT_NOT_FOUND,
-                                ACCOUNT_EXISTS,
-                                PROTOCOL_BROKEN,
-                                OTHER ->
-                                ExitCode.NOT_FOUND_OR_REFUSED;
-                        case CONFLICT -> ExitCode.CONFLICT;
-                        case NOT_LEADER,
-                                NO_LEADER,
-                                TOO_FEW_REPLICAS,
-                                OUTCOME_UNKNOWN,
-                                SHUTTING_DOWN,
-                                NOT_CONFIRMED,
-                                BEHIND,
-                                STATE_UNSOUND,
-                                WRONG_CLUSTER,
-                                UNREACHABLE,
-                                CONNECTION_LOST,
-                                DEADLINE_PASSED,
-                                CANCELLED ->
-                                ExitCode.UNREACHABLE;
-                    };
+            case NOT_DONE -> summary(why.reason()).exitCode();
         };
     }
 
@@ -98,11 +47,11 @@ public final class ErrorMessages {
         String facts = why.facts().isEmpty() ? "" : " (" + why.facts() + ")";
         return SpecialErrorMessage.of(why)
                         .map(SpecialErrorMessage::description)
-                        .orElse(description(why.reason()))
+                        .orElse(summary(why.reason()).description())
                 + facts;
     }
 
-    /** The error message as JSON if a part of the command was done. */
+    /** The JSON error for a command that failed after the part that {@code done} describes. */
     public static String partlyJson(String verb, KvException why, String done) {
         return json(verb, reasonName(why.reason()), Outcome.UNKNOWN, done, why.leader());
     }
@@ -120,7 +69,7 @@ public final class ErrorMessages {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }
 
-    /** The error message as JSON if kvctl asked no member, so that nothing was changed. */
+    /** The JSON error for a failure that kvctl has found itself, with the outcome NOT_DONE. */
     public static String json(String verb, String reason, String facts) {
         return json(verb, reason, Outcome.NOT_DONE, facts, LeaderHint.NONE);
     }
@@ -141,61 +90,74 @@ public final class ErrorMessages {
                 .toString();
     }
 
-    private static String description(Reason reason) {
+    private static Summary summary(Reason reason) {
         return switch (reason) {
-            case NOT_LEADER -> "the leader could not be found";
-            case NO_LEADER -> "the cluster has no leader at the moment";
-            case OVERLOADED -> "the cluster is overloaded";
-            case INVALID -> "the request is not valid";
-            case UNSUPPORTED -> "the member does not support this request";
-            case KEYSPACE_NOT_FOUND -> "the keyspace does not exist";
-            case OUTCOME_UNKNOWN -> "the leader lost its leadership, or the time ran out";
-            case NO_SPACE -> "a member's disk is full";
-            case SHUTTING_DOWN -> "the member is shutting down";
-            case NOT_CONFIRMED -> "no member could confirm that its answer is current";
+            case NOT_LEADER -> unavailable("the leader could not be found");
+            case NO_LEADER -> unavailable("the cluster has no leader at the moment");
+            case OVERLOADED -> refused("the cluster is overloaded");
+            case INVALID -> refused("the request is not valid");
+            case UNSUPPORTED -> refused("the member does not support this request");
+            case KEYSPACE_NOT_FOUND -> refused("the keyspace does not exist");
+            case OUTCOME_UNKNOWN ->
+                    unavailable("the leader lost its leadership, or the time ran out");
+            case NO_SPACE -> refused("a member's disk is full");
+            case SHUTTING_DOWN -> unavailable("the member is shutting down");
+            case NOT_CONFIRMED -> unavailable("no member could confirm that its answer is current");
             case CHANGE_IN_PROGRESS ->
-                    "an earlier change of the members or of the leader is still under way";
-            case WOULD_LOSE_QUORUM -> "too few of the remaining voters would be up";
+                    refused("an earlier change of the members or of the leader is still under way");
+            case WOULD_LOSE_QUORUM -> refused("too few of the remaining voters would be up");
             case WOULD_LOSE_SOUND_MAJORITY ->
-                    "too few of the remaining voters would have undamaged data";
-            case UNFIT_CHANGE -> "the change does not fit the present members";
-            case NOT_HANDED_OVER -> "the leader could not hand over in time";
-            case FUTURE_REVISION -> "the revision does not exist yet";
-            case BEHIND -> "no member that answers has caught up with the session";
-            case FOREIGN_TOKEN -> "the session belongs to another cluster";
-            case OTHER_EPOCH -> "the cluster was restored from a backup, and the session is older";
-            case FUTURE_FLOOR -> "the session is ahead of the cluster's data";
-            case TOO_LARGE -> "the request is too large for one change";
-            case CLIENT_UNKNOWN -> "the cluster no longer knows this client";
-            case SEQUENCE_SKIPPED -> "an earlier write of this client is missing";
-            case ANSWER_NOT_KEPT -> "the write was done before, and its answer was not kept";
-            case COMPACTED -> "that part of the history was compacted away";
-            case LEASE_NOT_FOUND -> "there is no such lease";
-            case LEASE_EXISTS -> "the lease exists already";
-            case FENCE_STALE -> "the lock of the fence is no longer held";
-            case STATE_UNSOUND -> "the member's data is damaged and is being replaced";
-            case STATES_DIVIDED -> "the members' data differs, and no majority agrees";
-            case KEYSPACE_EXISTS -> "the keyspace exists already";
-            case KEYSPACE_FULL -> "the keyspace is full";
-            case WRONG_CLUSTER -> "that address belongs to another cluster";
-            case TOO_FEW_REPLICAS -> "too few replicas answered";
-            case SIBLINGS_FULL -> "the key has as many values as it may";
-            case CONFLICT -> "writes are in conflict";
-            case OVERFLOW -> "the counter would overflow";
-            case KEY_LOCKED -> "a key is locked";
-            case TXN_ABORTED -> "the transaction was aborted";
-            case UNAUTHENTICATED -> "the cluster wants a valid credential";
-            case PERMISSION_DENIED -> "the user lacks a right";
-            case USERS_OFF -> "users are off";
-            case ACCOUNT_NOT_FOUND -> "the user, role, key or grant does not exist";
-            case ACCOUNT_EXISTS -> "that exists already";
-            case UNREACHABLE -> "no member could be reached";
-            case CONNECTION_LOST -> "the connection broke";
-            case DEADLINE_PASSED -> "no answer came in time";
-            case CANCELLED -> "interrupted";
-            case PROTOCOL_BROKEN -> "the member sent an answer that this kvctl cannot read";
-            case OTHER -> "the member refused it for a reason that this kvctl does not know";
+                    refused("too few of the remaining voters would have undamaged data");
+            case UNFIT_CHANGE -> refused("the change does not fit the present members");
+            case NOT_HANDED_OVER -> refused("the leader could not hand over in time");
+            case FUTURE_REVISION -> refused("the revision does not exist yet");
+            case BEHIND -> unavailable("no member that answers has caught up with the session");
+            case FOREIGN_TOKEN -> refused("the session belongs to another cluster");
+            case OTHER_EPOCH ->
+                    refused("the cluster was restored from a backup, and the session is older");
+            case FUTURE_FLOOR -> refused("the session is ahead of the cluster's data");
+            case TOO_LARGE -> refused("the request is too large for one change");
+            case CLIENT_UNKNOWN -> refused("the cluster no longer knows this client");
+            case SEQUENCE_SKIPPED -> refused("an earlier write of this client is missing");
+            case ANSWER_NOT_KEPT ->
+                    refused("the write was done before, and its answer was not kept");
+            case COMPACTED -> refused("that part of the history was compacted away");
+            case LEASE_NOT_FOUND -> refused("there is no such lease");
+            case LEASE_EXISTS -> refused("the lease exists already");
+            case FENCE_STALE -> refused("the lock of the fence is no longer held");
+            case STATE_UNSOUND -> unavailable("the member's data is damaged and is being replaced");
+            case STATES_DIVIDED -> refused("the members' data differs, and no majority agrees");
+            case KEYSPACE_EXISTS -> refused("the keyspace exists already");
+            case KEYSPACE_FULL -> refused("the keyspace is full");
+            case WRONG_CLUSTER -> unavailable("that address belongs to another cluster");
+            case TOO_FEW_REPLICAS -> unavailable("too few replicas answered");
+            case SIBLINGS_FULL -> refused("the key has as many values as it may");
+            case CONFLICT -> new Summary(ExitCode.CONFLICT, "writes are in conflict");
+            case OVERFLOW -> refused("the counter would overflow");
+            case KEY_LOCKED -> refused("a key is locked");
+            case TXN_ABORTED -> refused("the transaction was aborted");
+            case UNAUTHENTICATED -> refused("the cluster wants a valid credential");
+            case PERMISSION_DENIED -> refused("the user lacks a right");
+            case USERS_OFF -> refused("users are off");
+            case ACCOUNT_NOT_FOUND -> refused("the user, role, key or grant does not exist");
+            case ACCOUNT_EXISTS -> refused("that exists already");
+            case UNREACHABLE -> unavailable("no member could be reached");
+            case CONNECTION_LOST -> unavailable("the connection broke");
+            case DEADLINE_PASSED -> unavailable("no answer came in time");
+            case CANCELLED -> unavailable("interrupted");
+            case PROTOCOL_BROKEN ->
+                    refused("the member sent an answer that this kvctl cannot read");
+            case OTHER ->
+                    refused("the member refused it for a reason that this kvctl does not know");
         };
+    }
+
+    private static Summary refused(String description) {
+        return new Summary(ExitCode.NOT_FOUND_OR_REFUSED, description);
+    }
+
+    private static Summary unavailable(String description) {
+        return new Summary(ExitCode.UNREACHABLE, description);
     }
 
     /** What became of the command, and what to do now. */
@@ -221,14 +183,13 @@ public final class ErrorMessages {
      */
     private static String adviceAfterUnknown(String verb) {
         String again = " before you try again";
-        return switch (verb.split(" ", 2)[0]) {
+        String noun = verb.split(" ", 2)[0];
+        return switch (noun) {
             case "member", "transfer-leader" -> "See 'kvctl member list'" + again;
-            case "group" -> "See 'kvctl group list'" + again;
-            case "lease" -> "See 'kvctl lease list'" + again;
-            case "keyspace" -> "See 'kvctl keyspace list'" + again;
+            case "group", "lease", "keyspace", "user", "role" ->
+                    "See 'kvctl " + noun + " list'" + again;
             case "auth" -> "See 'kvctl auth status'" + again;
-            case "user" -> "See 'kvctl user list'" + again;
-            case "role" -> "See 'kvctl role list'" + again;
+
             case "compact" -> "See 'kvctl status -o json'" + again;
             default -> "A read cannot rule that out. Repeat it only if doing it twice does no harm";
         };
