@@ -5,7 +5,6 @@ import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.HeaderFormatter;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
@@ -95,91 +94,75 @@ public final class DeleteCommand extends WriteCommand {
             if (!(unwanted instanceof Keys.One(Bytes key)) || !more.isEmpty()) {
                 throw usageError("--seen takes one key");
             }
-            return report(unwanted, store.delete(key, seen.context().get()), streams);
+            return report(store.delete(key, seen.context().get()));
         }
         if (unwanted instanceof Keys.One(Bytes first) && !more.isEmpty()) {
             var all = Stream.concat(Stream.of(first), more.stream().map(Subcommand::bytes));
-            return deleteAll(store, all.distinct().toList(), streams);
+            return deleteAll(store, all.distinct().toList());
         }
-        DeleteResult result;
         try {
-            result = store.delete(unwanted);
+            return report(store.delete(unwanted));
         } catch (KvException why) {
-            boolean hasParts = unwanted instanceof Keys.Range && !isAtomic;
-            if (!hasParts) throw why;
-            if (why.reason() != Reason.TOO_LARGE) {
-                var range = (Keys.Range) unwanted;
-                return deleteInRing(
-                        store,
-                        ringAfter(why),
-                        unwanted,
-                        writes -> deleteRange(store, range, writes),
-                        streams);
-            }
-            var parts = new ChunkedRangeDelete(store, (Keys.Range) unwanted);
-            try (var _ = ProgressLine.show(streams, "delete", parts::count)) {
-                result = parts.run();
-            } catch (KvException ended) {
-                if (parts.count() == 0) throw ended;
-                return reportPartial(parts.count() + " keys are deleted", ended, streams);
-            }
+            if (isAtomic || !(unwanted instanceof Keys.Range range)) throw why;
+            if (why.reason() == Reason.TOO_LARGE) return deleteInChunks(store, range);
+            return deleteInRing(store, ringAfter(why), writes -> deleteRange(store, range, writes));
         }
-        return report(unwanted, result, streams);
     }
 
-    private int deleteAll(Kv store, List<Bytes> keys, Streams streams) throws IOException {
-        Keys first = Keys.of(keys.getFirst());
+    private int deleteInChunks(Kv store, Keys.Range range) throws IOException {
+        var chunks = new ChunkedRangeDelete(store, range);
+        DeleteResult result;
+        try (var _ = ProgressLine.show(streams(), "delete", chunks::count)) {
+            result = chunks.run();
+        } catch (KvException ended) {
+            if (chunks.count() == 0) throw ended;
+            return reportPartial(chunks.count() + " keys are deleted", ended);
+        }
+        return report(result);
+    }
+
+    private int deleteAll(Kv store, List<Bytes> keys) throws IOException {
         if (isAtomic) {
             var deletes = keys.stream().map(Keys::of).<Txn.Operation>map(Txn::delete).toList();
             TxnResult whole = store.txn(new Txn(List.of(), deletes, List.of()));
-            return report(
-                    first, new DeleteResult(whole.header(), WriteBatcher.changed(whole)), streams);
+            return report(new DeleteResult(whole.header(), WriteBatcher.changed(whole)));
         }
         var writes = new WriteBatcher(store);
         try {
             keys.forEach(writes::delete);
             Header last = writes.flush().orElseThrow();
-            return report(first, new DeleteResult(last, writes.count()), streams);
+            return report(new DeleteResult(last, writes.count()));
         } catch (KvException ended) {
             if (writes.count() > 0)
-                return reportPartial(writes.count() + " keys are deleted", ended, streams);
-            return deleteInRing(
-                    store,
-                    ringAfter(ended),
-                    first,
-                    inRing -> {
-                        Header read = store.siblings(keys.getFirst()).header();
-                        inRing.delete(keys);
-                        return read;
-                    },
-                    streams);
+                return reportPartial(writes.count() + " keys are deleted", ended);
+            return deleteInRing(store, ringAfter(ended), inRing -> deleteKeys(store, keys, inRing));
         }
     }
 
     /**
-     * @param deletes performs the deletes, and returns the response header of a read, for the
-     *     command's report
+     * Deletes keys of a quorum keyspace. The function does the deletes, and returns the header of a
+     * read for the JSON output.
      */
-    private int deleteInRing(
-            Kv store,
-            Ring ring,
-            Keys unwanted,
-            Function<RingWrites, Header> deletes,
-            Streams streams)
+    private int deleteInRing(Kv store, Ring ring, Function<RingWrites, Header> deletes)
             throws IOException {
         var writes = new RingWrites(store, client(), ring);
         Header read;
-        try (var _ = ProgressLine.show(streams, "delete", writes::count)) {
+        try (var _ = ProgressLine.show(streams(), "delete", writes::count)) {
             read = deletes.apply(writes);
         } catch (KvException ended) {
             if (!writes.mayHaveWritten()) throw ended;
-            return reportPartial(
-                    "at least " + writes.count() + " keys are deleted", ended, streams);
+            return reportPartial("at least " + writes.count() + " keys are deleted", ended);
         }
         if (wantsJson() || writes.count() == 0)
-            return report(unwanted, new DeleteResult(read, writes.count()), streams);
-        streams.line("deleted " + writes.count() + " keys");
+            return report(new DeleteResult(read, writes.count()));
+        streams().line("deleted " + writes.count() + " keys");
         return ExitCode.DONE;
+    }
+
+    private static Header deleteKeys(Kv store, List<Bytes> keys, RingWrites writes) {
+        Header read = store.siblings(keys.getFirst()).header();
+        writes.delete(keys);
+        return read;
     }
 
     private static Header deleteRange(Kv store, Keys.Range range, RingWrites writes) {
@@ -193,30 +176,28 @@ public final class DeleteCommand extends WriteCommand {
         }
     }
 
-    private int report(Keys unwanted, DeleteResult result, Streams streams) throws IOException {
+    private int report(DeleteResult result) throws IOException {
         // With --seen (a causal context), always report the key as deleted. The replica that
         // answered may have found nothing only because the values have not reached it yet.
         boolean isDeleted = result.deleted() || seen.context().isPresent();
+        long count = result.count();
+        Header header = result.header();
         if (wantsJson()) {
-            var json = new Json().object().field("deleted", isDeleted);
-            json.field("count", result.count());
-            streams.line(json.header(result.header()).end().toString());
+            printJson(
+                    json -> json.field("deleted", isDeleted).field("count", count).header(header));
         } else if (isDeleted) {
-            boolean isOne = unwanted instanceof Keys.One && more.isEmpty();
-            String count = isOne ? "" : " " + result.count() + " keys";
-            streams.line("deleted" + count + HeaderFormatter.ofWrite(result.header()));
+            boolean isOne = named.keys() instanceof Keys.One && more.isEmpty();
+            String what = isOne ? "deleted" : "deleted " + count + " keys";
+            streams().line(what + HeaderFormatter.ofWrite(header));
         } else {
-            streams.err()
-                    .println(
-                            "kvctl delete: not found: there was no "
-                                    + (more.isEmpty() ? describe(unwanted) : "key of these names")
-                                    + "; nothing was changed.");
+            printNote("not found: there was no " + describeKeys() + "; nothing was changed.");
         }
         return isDeleted ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    private static String describe(Keys keys) {
-        return switch (keys) {
+    private String describeKeys() {
+        if (!more.isEmpty()) return "key of these names";
+        return switch (named.keys()) {
             case Keys.One one -> "key '" + Text.escaped(one.key()) + "'";
             case Keys.Range _ -> "key in the range";
         };

@@ -87,7 +87,7 @@ public final class GetCommand extends KvCommand {
             try {
                 GetResult result =
                         firstRead.isPresent() ? asOf(firstRead.get(), key) : store.get(key);
-                if (firstRead.isEmpty()) explain(result.header(), streams);
+                if (firstRead.isEmpty()) explain(result.header());
                 if (result.header().quorum().isEmpty()) firstRead = Optional.of(result.header());
                 if (!printResult(key, result, streams))
                     code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
@@ -99,26 +99,27 @@ public final class GetCommand extends KvCommand {
         return code;
     }
 
-    private void explain(Header header, Streams streams) {
-        if (explain) streams.err().println(HeaderFormatter.describe(header));
+    private void explain(Header header) {
+        if (explain) streams().error(HeaderFormatter.describe(header));
     }
 
     private void printSiblings(Bytes key, Siblings found, Streams streams) throws IOException {
-        explain(found.header(), streams);
+        explain(found.header());
         if (wantsJson()) {
-            var json = new Json().object().field("found", true).field("key", key).list("siblings");
-            found.values().forEach(value -> json.object().field("value", value).end());
-            streams.line(json.endList().header(found.header()).end().toString());
+            printJson(
+                    json ->
+                            json.field("found", true)
+                                    .field("key", key)
+                                    .values("siblings", found.values())
+                                    .header(found.header()));
             return;
         }
-        String name = Text.escaped(key);
-        for (Bytes value : found.values()) streams.line(name + "\t" + Text.escaped(value));
+        for (Bytes value : found.values()) streams.line(Text.pair(key, value));
         if (isSet(found)) return;
         streams.flush();
-        streams.err()
-                .printf(
-                        "kvctl get: the key '%s' has %d values. Merge them with '%s'.%n",
-                        name, found.values().size(), resolveCommand(key, found));
+        String what =
+                "the key '" + Text.escaped(key) + "' has " + found.values().size() + " values";
+        printNote(what + ". Merge them with '" + resolveCommand(key, found) + "'.");
     }
 
     /**
@@ -154,36 +155,30 @@ public final class GetCommand extends KvCommand {
 
     /** Prints the result of a get, and returns whether the key exists. */
     private boolean printResult(Bytes key, GetResult result, Streams streams) throws IOException {
-        if (wantsJson()) streams.line(json(key, result));
+        if (wantsJson()) printJson(json -> fields(json, key, result));
         else if (result.kv().isPresent()) print(result.kv().get(), streams);
-        else streams.err().println(notFound("get", key, result));
+        else printNotFound(key, result.header());
         return result.kv().isPresent();
     }
 
     private void print(KeyValue kv, Streams streams) throws IOException {
         if (isSeveral()) {
-            streams.line(Text.escaped(kv.key()) + "\t" + Text.escaped(kv.value()));
+            streams.line(Text.pair(kv.key(), kv.value()));
             return;
         }
         streams.write(kv.value().toArray());
         if (!raw) streams.write(new byte[] {'\n'});
     }
 
-    private String json(Bytes key, GetResult result) {
-        var json = new Json().object().field("found", result.kv().isPresent());
+    private void fields(Json json, Bytes key, GetResult result) {
+        json.field("found", result.kv().isPresent());
         result.kv().ifPresent(json::fields);
         if (result.kv().isEmpty() && isSeveral()) json.field("key", key);
-        return json.header(result.header()).end().toString();
+        json.header(result.header());
     }
 
-    private static String notFound(String verb, Bytes key, GetResult result) {
-        return "kvctl "
-                + verb
-                + ": not found: there is no key '"
-                + Text.escaped(key)
-                + (result.header().quorum().isPresent()
-                        ? "'"
-                        : "' at revision " + result.header().revision())
-                + ".";
+    private void printNotFound(Bytes key, Header header) {
+        String when = header.quorum().isPresent() ? "" : " at revision " + header.revision();
+        printNote("not found: there is no key '" + Text.escaped(key) + "'" + when + ".");
     }
 }

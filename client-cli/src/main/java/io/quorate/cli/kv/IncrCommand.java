@@ -1,7 +1,6 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
@@ -81,21 +80,20 @@ public final class IncrCommand extends WriteCommand {
             Optional<GetResult> read = readUnlessInRing(store);
             if (read.isEmpty()) {
                 UpdateResult counted = store.update(bytes(key), new Update.Increment(addend));
-                return report(counted.sum(), counted.header(), streams);
+                return report(counted.sum(), counted.header());
             }
             Optional<KeyValue> found = read.get().kv();
             long sum;
             try {
                 sum = Math.addExact(found.map(IncrCommand::number).orElse(0L), addend);
             } catch (NumberFormatException other) {
-                return reject(
-                        "NOT_A_NUMBER", "the value is not a whole number of 64 bits", streams);
+                return reject("NOT_A_NUMBER", "the value is not a whole number of 64 bits");
             } catch (ArithmeticException overflow) {
-                return reject("OVERFLOW", "the sum does not fit into 64 bits", streams);
+                return reject("OVERFLOW", "the sum does not fit into 64 bits");
             }
             Optional<TxnResult> done =
                     compareAndSet(found, sum).map(store::txn).filter(TxnResult::succeeded);
-            if (done.isPresent()) return report(sum, done.get().header(), streams);
+            if (done.isPresent()) return report(sum, done.get().header());
             LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_NANOS_MAX));
         } while (System.nanoTime() - deadline < 0);
         String why = "the key kept changing or was about to expire; nothing was changed. Try again";
@@ -103,6 +101,7 @@ public final class IncrCommand extends WriteCommand {
         return ExitCode.UNREACHABLE;
     }
 
+    /** Reads the key. Empty in a quorum keyspace, where the replicas do the addition. */
     private Optional<GetResult> readUnlessInRing(Kv store) {
         try {
             return Optional.of(store.get(bytes(key)))
@@ -112,12 +111,8 @@ public final class IncrCommand extends WriteCommand {
         }
     }
 
-    private int report(long sum, Header header, Streams streams) throws IOException {
-        streams.line(
-                wantsJson()
-                        ? new Json().object().field("sum", sum).header(header).end().toString()
-                        : Long.toString(sum));
-        return ExitCode.DONE;
+    private int report(long sum, Header header) throws IOException {
+        return print(Long.toString(sum), json -> json.field("sum", sum).header(header));
     }
 
     private static long number(KeyValue kv) {
@@ -153,7 +148,7 @@ public final class IncrCommand extends WriteCommand {
         }
     }
 
-    private int reject(String reason, String why, Streams streams) {
+    private int reject(String reason, String why) {
         printError(reason, why + "; nothing was changed");
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }

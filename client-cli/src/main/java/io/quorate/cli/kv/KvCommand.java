@@ -35,7 +35,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
      */
     protected abstract int run(Kv store, Streams streams) throws IOException;
 
-    /** The client with the options of this command. */
+    /** Lets a subclass add request options to the client. */
     KvClient configure(KvClient client) {
         return client;
     }
@@ -63,17 +63,14 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Says that only a part of the command was done.
+     * Reports a failure after a part of the work, and returns the exit code.
      *
-     * @param done that part, in words
-     * @return the exit code
+     * @param done the finished part, such as "5 keys are deleted"
      */
-    final int reportPartial(String done, KvException why, Streams streams) {
-        String verb = spec().name();
-        String text =
-                "kvctl %s: %s; %s. Run the command again for the rest."
-                        .formatted(verb, ErrorMessages.cause(why), done);
-        streams.err().println(wantsJson() ? ErrorMessages.partlyJson(verb, why, done) : text);
+    final int reportPartial(String done, KvException why) {
+        String text = ErrorMessages.cause(why) + "; " + done;
+        if (wantsJson()) streams().error(ErrorMessages.partlyJson(spec().name(), why, done));
+        else printNote(text + ". Run the command again for the rest.");
         return ExitCode.OUTCOME_UNKNOWN;
     }
 
@@ -89,12 +86,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
                     "--session cannot be combined with --consistency eventual, --revision or"
                             + " --max-staleness");
         }
-        Session open;
-        try {
-            open = session.open(client);
-        } catch (IllegalArgumentException mangled) {
-            throw usageError(mangled.getMessage());
-        }
+        Session open = orUsageError(() -> session.open(client));
         int code;
         try {
             code = run(open, streams);
@@ -119,7 +111,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
      * Runs a transaction. If it ran but its response is lost, so that it is unknown whether the
      * condition held, prints an error and returns empty.
      */
-    public final Optional<TxnResult> runTxn(Kv store, Txn txn, Streams streams) {
+    public final Optional<TxnResult> runTxn(Kv store, Txn txn) {
         try {
             return Optional.of(store.txn(txn));
         } catch (DoneException why) {

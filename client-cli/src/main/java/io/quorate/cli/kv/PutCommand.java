@@ -142,9 +142,8 @@ public final class PutCommand extends WriteCommand {
         if (key.isEmpty()) throw usageError("Missing required parameters: 'KEY', 'VALUE'");
         if (value.isEmpty()) throw usageError("Missing required parameter: 'VALUE'");
         Txn.Put put = put(bytes(key.get()), value(value.get(), streams));
-        if (isTransaction()) return putIf(store, put, streams);
-        return reportStored(
-                putPlain(store, put.key(), put.value()).header(), Optional.empty(), streams);
+        if (isTransaction()) return putIf(store, put);
+        return reportStored(putPlain(store, put.key(), put.value()).header(), Optional.empty());
     }
 
     private PutResult putPlain(Kv store, Bytes name, Bytes content) {
@@ -168,7 +167,7 @@ public final class PutCommand extends WriteCommand {
         return new Txn.Put(name, content, lease, ttl.orElse(Duration.ZERO), previous);
     }
 
-    private int putIf(Kv store, Txn.Put put, Streams streams) throws IOException {
+    private int putIf(Kv store, Txn.Put put) throws IOException {
         if (ifAbsent) rejectOptions("with --if-absent", "--if-revision");
         if (ifRevision.orElse(0L) < 0) throw usageError("--if-revision must be 0 or more");
         Txn condition =
@@ -176,11 +175,11 @@ public final class PutCommand extends WriteCommand {
                         ? Txn.when(Compare.unchangedSince(put.key(), ifRevision.orElse(0L)))
                         : Txn.when();
         Txn txn = condition.then(put).otherwise(Txn.read(Keys.of(put.key())));
-        Optional<TxnResult> decided = runTxn(store, txn, streams);
+        Optional<TxnResult> decided = runTxn(store, txn);
         if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
         TxnResult result = decided.get();
         if (result.results().getFirst() instanceof TxnResult.Put done) {
-            return reportStored(result.header(), done.previous(), streams);
+            return reportStored(result.header(), done.previous());
         }
         List<KeyValue> found = ((TxnResult.Read) result.results().getFirst()).kvs();
         String state =
@@ -194,18 +193,16 @@ public final class PutCommand extends WriteCommand {
         return ExitCode.COMPARE_FAILED;
     }
 
-    private int reportStored(Header header, Optional<KeyValue> previous, Streams streams)
-            throws IOException {
-        if (wantsJson()) {
-            var json = new Json().object().header(header);
-            previous.ifPresent(kv -> json.object("previous").fields(kv).end());
-            streams.line(json.end().toString());
-            return ExitCode.DONE;
-        }
-        streams.line("stored" + HeaderFormatter.ofWrite(header));
-        if (previous.isPresent()) {
-            streams.write(previous.get().value().toArray());
-            streams.line("");
+    private int reportStored(Header header, Optional<KeyValue> previous) throws IOException {
+        print(
+                "stored" + HeaderFormatter.ofWrite(header),
+                json -> {
+                    json.header(header);
+                    previous.ifPresent(kv -> json.object("previous").fields(kv).end());
+                });
+        if (previous.isPresent() && !wantsJson()) {
+            streams().write(previous.get().value().toArray());
+            streams().line("");
         }
         return ExitCode.DONE;
     }
@@ -232,8 +229,7 @@ public final class PutCommand extends WriteCommand {
     private int putAll(Kv store, PairFile pairs, Streams streams) throws IOException {
         for (String warning : pairs.warnings()) {
             String text = "kvctl put: " + warning + ". For a spreadsheet, use 'kvctl import'.";
-            if (wantsJson()) text = new Json().object().field("warning", warning).end().toString();
-            streams.err().println(text);
+            streams.error(wantsJson() ? Json.of(json -> json.field("warning", warning)) : text);
         }
         var writes = new WriteBatcher(store);
         Optional<Header> last;
@@ -244,31 +240,22 @@ public final class PutCommand extends WriteCommand {
             if (writes.count() == 0 && lease == 0)
                 return putInRing(store, ringAfter(ended), pairs, streams);
             if (writes.count() == 0) throw ended;
-            return reportPartial(
-                    "the first " + writes.count() + " pairs are stored", ended, streams);
+            return reportPartial("the first " + writes.count() + " pairs are stored", ended);
         }
-        if (wantsJson()) {
-            var json = new Json().object().field("count", writes.count());
-            last.ifPresent(json::header);
-            streams.line(json.end().toString());
-        } else {
-            String revision = last.map(header -> ", revision " + header.revision()).orElse("");
-            streams.line("stored " + writes.count() + " keys" + revision);
-        }
-        return ExitCode.DONE;
+        long count = writes.count();
+        String revision = last.map(header -> ", revision " + header.revision()).orElse("");
+        return print(
+                "stored " + count + " keys" + revision,
+                json -> {
+                    json.field("count", count);
+                    last.ifPresent(json::header);
+                });
     }
 
     private int putInRing(Kv store, Ring ring, PairFile pairs, Streams streams) throws IOException {
         if (ring.conflict() == QuorumSettings.Conflict.COUNTER) {
             rejectOptions("on counters", "--ttl");
-            pairs.forEach(
-                    (name, content) -> {
-                        if (RingWrites.number(content).isPresent()) return;
-                        throw usageError(
-                                "the value of '"
-                                        + Text.escaped(name)
-                                        + "' is not a whole number of 64 bits; nothing was stored");
-                    });
+            pairs.forEach(this::checkIsNumber);
         }
         var writes = new RingWrites(store, client(), ring);
         var batches = new RingPairs(writes, ttl.orElse(Duration.ZERO));
@@ -277,13 +264,16 @@ public final class PutCommand extends WriteCommand {
             batches.flush();
         } catch (KvException ended) {
             if (!writes.mayHaveWritten()) throw ended;
-            return reportPartial("at least " + writes.count() + " keys are stored", ended, streams);
+            return reportPartial("at least " + writes.count() + " keys are stored", ended);
         }
-        streams.line(
-                wantsJson()
-                        ? new Json().object().field("count", writes.count()).end().toString()
-                        : "stored " + writes.count() + " keys");
-        return ExitCode.DONE;
+        return print(
+                "stored " + writes.count() + " keys", json -> json.field("count", writes.count()));
+    }
+
+    private void checkIsNumber(Bytes name, Bytes content) {
+        if (RingWrites.number(content).isPresent()) return;
+        String what = "the value of '" + Text.escaped(name) + "'";
+        throw usageError(what + " is not a whole number of 64 bits; nothing was stored");
     }
 
     /** A value of the command line, or standard input for '-'. */
@@ -292,11 +282,8 @@ public final class PutCommand extends WriteCommand {
         try {
             return Bytes.wrap(streams.in().readNBytes(Limits.VALUE_BYTES_MAX + 1));
         } catch (IOException unreadable) {
-            throw new IOException(
-                    "standard input could not be read: "
-                            + unreadable.getMessage()
-                            + "; nothing was stored.",
-                    unreadable);
+            String why = "standard input could not be read: " + unreadable.getMessage();
+            throw new IOException(why + "; nothing was stored.", unreadable);
         }
     }
 }

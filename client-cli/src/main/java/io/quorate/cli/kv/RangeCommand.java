@@ -106,10 +106,17 @@ public final class RangeCommand extends KvCommand {
     @Override
     protected int run(Kv store, Streams streams) throws IOException {
         if (keysOnly && countOnly) throw usageError("give either --keys-only or --count");
-        if (countOnly) return count(store.count(query()), streams);
+        RangeQuery query = orUsageError(this::query);
+        if (countOnly) {
+            CountResult result = store.count(query);
+            long count = result.count();
+            return print(
+                    Long.toString(count),
+                    json -> json.field("count", count).header(result.header()));
+        }
         boolean more = false;
         long printed = 0;
-        try (var pages = store.pages(query())) {
+        try (var pages = store.pages(query)) {
             while (pages.hasNext()) {
                 RangePage page = pages.next();
                 for (KeyValue kv : page.kvs()) streams.line(line(kv));
@@ -119,29 +126,14 @@ public final class RangeCommand extends KvCommand {
         }
         streams.flush();
         if (more && streams.errIsTerminal()) {
-            streams.err()
-                    .println("kvctl range: there are more keys than the " + printed + " shown.");
-        }
-        return ExitCode.DONE;
-    }
-
-    private int count(CountResult result, Streams streams) throws IOException {
-        if (wantsJson()) {
-            var json = new Json().object().field("count", result.count()).header(result.header());
-            streams.line(json.end().toString());
-        } else {
-            streams.line(Long.toString(result.count()));
+            printNote("there are more keys than the " + printed + " shown.");
         }
         return ExitCode.DONE;
     }
 
     private RangeQuery query() {
-        try {
-            RangeQuery whole = options.of(named());
-            return keysOnly ? whole.keysOnly() : whole;
-        } catch (IllegalArgumentException wrong) {
-            throw usageError(wrong.getMessage());
-        }
+        RangeQuery whole = options.of(named());
+        return keysOnly ? whole.keysOnly() : whole;
     }
 
     private RangeQuery named() {
@@ -161,11 +153,8 @@ public final class RangeCommand extends KvCommand {
     }
 
     private String line(KeyValue kv) {
-        if (wantsJson()) {
-            var json = new Json().object();
-            return (keysOnly ? json.field("key", kv.key()) : json.fields(kv)).end().toString();
-        }
-        String key = Text.escaped(kv.key());
-        return keysOnly ? key : key + "\t" + Text.escaped(kv.value());
+        if (!wantsJson())
+            return keysOnly ? Text.escaped(kv.key()) : Text.pair(kv.key(), kv.value());
+        return Json.of(keysOnly ? json -> json.field("key", kv.key()) : json -> json.fields(kv));
     }
 }

@@ -7,7 +7,7 @@ import io.quorate.client.RangeQuery.SortBy;
 
 import picocli.CommandLine.Option;
 
-/** Which keys of a range are printed, and in which order. */
+/** The options of {@code kvctl range} that sort the keys, and filter them by revision. */
 public final class RangeOptions {
 
     /** The values of {@code --sort-by}. */

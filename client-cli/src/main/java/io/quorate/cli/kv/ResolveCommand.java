@@ -2,12 +2,11 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.base.WriteQuorumOptions;
-import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.HeaderFormatter;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Header;
+import io.quorate.client.KeyContext;
 import io.quorate.client.Kv;
 import io.quorate.client.PutResult;
 import io.quorate.client.QuorumOptions;
@@ -65,20 +64,13 @@ public final class ResolveCommand extends KvCommand {
         if (seen.context().isPresent()) rejectOptions("with --seen", "--r", "--repair");
         Bytes merged = PutCommand.value(value, streams);
         Header stored = put(store, bytes(key), merged).header();
-        if (wantsJson()) streams.line(new Json().object().header(stored).end().toString());
-        else streams.line("stored" + HeaderFormatter.ofWrite(stored));
-        return ExitCode.DONE;
+        return print("stored" + HeaderFormatter.ofWrite(stored), json -> json.header(stored));
     }
 
     private PutResult put(Kv store, Bytes name, Bytes merged) {
-        if (ttl.isPresent())
-            return store.put(
-                    name,
-                    merged,
-                    seen.context().orElseGet(() -> store.siblings(name).context()),
-                    ttl.get());
-        return seen.context()
-                .map(replaced -> store.put(name, merged, replaced))
-                .orElseGet(() -> store.resolve(name, _ -> merged));
+        if (ttl.isEmpty() && seen.context().isEmpty()) return store.resolve(name, _ -> merged);
+        KeyContext replaced = seen.context().orElseGet(() -> store.siblings(name).context());
+        if (ttl.isEmpty()) return store.put(name, merged, replaced);
+        return store.put(name, merged, replaced, ttl.get());
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
@@ -74,18 +73,13 @@ public final class SessionCommand extends Subcommand {
         if ((action == Action.merge) != second.isPresent()) {
             throw usageError("show takes one session, and merge takes two");
         }
-        try {
-            Token token = token(first);
-            if (second.isPresent()) token = token.merge(token(second.get()));
-            streams.line(
-                    switch (action) {
-                        case show -> wantsJson() ? json(token) : token.words();
-                        case merge -> wantsJson() ? json(token) : token.toString();
-                    });
-            return ExitCode.DONE;
-        } catch (IllegalArgumentException refused) {
-            throw usageError(refused.getMessage());
-        }
+        Token token = orUsageError(this::mergedToken);
+        String text = action == Action.show ? token.words() : token.toString();
+        return print(text, json -> fields(json, token));
+    }
+
+    private Token mergedToken() throws IOException {
+        return second.isEmpty() ? token(first) : token(first).merge(token(second.get()));
     }
 
     private static Token token(String argument) throws IOException {
@@ -95,23 +89,17 @@ public final class SessionCommand extends Subcommand {
         throw new IllegalArgumentException("there is no file " + argument);
     }
 
-    private static String json(Token token) {
+    private static void fields(Json json, Token token) {
         Floors floors = token.floors();
-        var json =
-                new Json()
-                        .object()
-                        .field("token", token.toString())
-                        .field("cluster_id", HexFormat.of().toHexDigits(floors.clusterId()))
-                        .field("epoch", floors.epoch())
-                        .list("groups");
-        floors.groups()
-                .forEach(
-                        (group, floor) ->
-                                json.object()
-                                        .field("group", (long) group)
-                                        .field("read", floor.read())
-                                        .field("write", floor.write())
-                                        .end());
-        return json.endList().end().toString();
+        json.field("token", token.toString())
+                .field("cluster_id", HexFormat.of().toHexDigits(floors.clusterId()))
+                .field("epoch", floors.epoch())
+                .objects(
+                        "groups",
+                        floors.groups().entrySet(),
+                        group ->
+                                json.field("group", (long) group.getKey())
+                                        .field("read", group.getValue().read())
+                                        .field("write", group.getValue().write()));
     }
 }

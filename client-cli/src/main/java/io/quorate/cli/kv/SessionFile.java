@@ -1,5 +1,9 @@
 package io.quorate.cli.kv;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.quorate.cli.base.ByteOrderMark;
 import io.quorate.cli.base.TempFileName;
 import io.quorate.cli.output.FileErrors;
@@ -19,12 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Saves a session token in a file from one command to the next. */
@@ -61,13 +63,9 @@ final class SessionFile {
             for (Guarantee each : Guarantee.values()) {
                 if (name(each).equals(text)) return each;
             }
-            throw new TypeConversionException(
-                    "'"
-                            + text
-                            + "' is not a guarantee; the guarantees are "
-                            + Stream.of(Guarantee.values())
-                                    .map(Names::name)
-                                    .collect(Collectors.joining(", ")));
+            List<String> names = Stream.of(Guarantee.values()).map(Names::name).toList();
+            String valid = "the guarantees are " + String.join(", ", names);
+            throw new TypeConversionException("'" + text + "' is not a guarantee; " + valid);
         }
 
         private static String name(Guarantee guarantee) {
@@ -100,23 +98,18 @@ final class SessionFile {
         Path path = file.orElseThrow();
         try {
             if (isSaved(session, path)) return;
-            // Replace the target of a symbolic link, not the link: others may use the target's
-            // path.
+            // Replace a symbolic link's target, not the link: others may use the target's path.
             Path real = Files.exists(path) ? path.toRealPath() : path;
             try (var _ = LockFile.acquire(real)) {
                 if (!isSaved(session, real)) write(real, session.token());
             }
         } catch (IOException | IllegalArgumentException notSaved) {
-            throw new IOException(
-                    "the command was done, but the session could not be saved in "
-                            + path
-                            + ": "
-                            + FileErrors.reason(notSaved),
-                    notSaved);
+            String what = "the command was done, but the session could not be saved in " + path;
+            throw new IOException(what + ": " + FileErrors.reason(notSaved), notSaved);
         }
     }
 
-    /** Merges the file into the session, and says whether the file has it all already. */
+    /** Merges the file's token into the session. Returns whether the file is up to date. */
     private static boolean isSaved(Session session, Path path) throws IOException {
         Token there = read(path);
         session.merge(there);
@@ -148,12 +141,7 @@ final class SessionFile {
      */
     private static void write(Path path, Token token) throws IOException {
         Path temp = TempFileName.of(path);
-        try (var channel =
-                FileChannel.open(
-                        temp,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
+        try (var channel = FileChannel.open(temp, CREATE, TRUNCATE_EXISTING, WRITE)) {
             var text = StandardCharsets.US_ASCII.encode(token + "\n");
             while (text.hasRemaining()) channel.write(text);
             channel.force(true);

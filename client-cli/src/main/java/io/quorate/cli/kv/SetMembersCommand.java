@@ -2,7 +2,6 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
@@ -41,13 +40,9 @@ public final class SetMembersCommand extends KvCommand {
     @Override
     protected int run(Kv store, Streams streams) throws IOException {
         Siblings set = store.siblings(bytes(key));
-        if (wantsJson()) {
-            var json = new Json().object().list("elements");
-            set.values().forEach(element -> json.object().field("value", element).end());
-            streams.line(json.endList().header(set.header()).end().toString());
-        } else {
-            for (Bytes element : set.values()) streams.line(Text.escaped(element));
-        }
+        if (wantsJson())
+            return printJson(json -> json.values("elements", set.values()).header(set.header()));
+        for (Bytes element : set.values()) streams.line(Text.escaped(element));
         return ExitCode.DONE;
     }
 }

@@ -16,13 +16,13 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
+import io.quorate.client.WatchQuery.Kinds;
 import io.quorate.client.WatchUpdate;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -125,7 +125,7 @@ public final class WatchCommand extends Subcommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        WatchQuery query = query();
+        WatchQuery query = orUsageError(this::query);
         interruption().interruptWhenReaderExits();
         try {
             return coalesces ? coalesce(client, query, streams) : watch(client, query, streams);
@@ -135,7 +135,9 @@ public final class WatchCommand extends Subcommand {
             }
             streams.flush();
             if (why.reason() != Reason.CANCELLED || count.isEmpty()) throw why;
-            return reportTimeout(streams);
+            String late = missing + " of " + count.get() + " changes did not come in time";
+            printError("DEADLINE_PASSED", late);
+            return ExitCode.UNREACHABLE;
         }
     }
 
@@ -167,16 +169,10 @@ public final class WatchCommand extends Subcommand {
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(close);
     }
 
-    private int reportTimeout(Streams streams) {
-        String why = missing + " of " + count.orElseThrow() + " changes did not come in time";
-        printError("DEADLINE_PASSED", why);
-        return ExitCode.UNREACHABLE;
-    }
-
     private void show(CoalescedUpdate.State state, Streams streams) throws IOException {
-        if (state.first()) streams.line(mark("reset", state.revision(), state.node()));
-        for (KeyValue kv : state.kvs()) streams.line(wantsJson() ? json(state, kv) : text(kv));
-        if (state.last()) streams.line(mark("live", state.revision(), state.node()));
+        if (state.first()) printMark("reset", state.revision(), state.node());
+        for (KeyValue kv : state.kvs()) printState(kv, state.node());
+        if (state.last()) printMark("live", state.revision(), state.node());
         streams.flush();
     }
 
@@ -192,91 +188,59 @@ public final class WatchCommand extends Subcommand {
         if (missing < 1) throw usageError("--count must be 1 or more, not " + missing);
         WatchQuery query = WatchQuery.of(keys).from(from);
         if (previous) query = query.withPrevious();
-        if (filter.isPresent()) query = query.only(left(filter.get()));
-        try {
-            return progress.isPresent() ? query.withProgress(progress.get()) : query;
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(spec().commandLine(), wrong.getMessage(), wrong);
-        }
-    }
-
-    private static WatchQuery.Kinds left(Filter out) {
-        return switch (out) {
-            case put -> WatchQuery.Kinds.DELETES;
-            case delete -> WatchQuery.Kinds.PUTS;
-        };
+        if (filter.isPresent())
+            query = query.only(filter.get() == Filter.put ? Kinds.DELETES : Kinds.PUTS);
+        return progress.isPresent() ? query.withProgress(progress.get()) : query;
     }
 
     /** Prints an update and flushes it, so that a reader sees each change at once. */
     private void show(WatchUpdate update, Streams streams) throws IOException {
         if (update.isMark() && progress.isEmpty()) return;
-        if (update.isMark()) streams.line(mark("progress", update.revision(), update.node()));
+        if (update.isMark()) printMark("progress", update.revision(), update.node());
         for (KeyChange change : update.changes()) {
             if (missing == 0) break;
             missing--;
-            streams.line(wantsJson() ? json(update, change) : text(update.revision(), change));
+            if (wantsJson()) printJson(json -> fields(json, update, change));
+            else streams.line(text(update.revision(), change));
         }
         streams.flush();
     }
 
-    /** A line that is not a change: {@code progress}, {@code reset} or {@code live}. */
-    private String mark(String type, long revision, String node) {
-        return wantsJson()
-                ? new Json()
-                        .object()
-                        .field("type", type)
-                        .field("revision", revision)
-                        .field("node", node)
-                        .end()
-                        .toString()
-                : revision + "\t" + type.toUpperCase(Locale.ROOT);
+    /** Prints a line that is not a change: {@code progress}, {@code reset} or {@code live}. */
+    private void printMark(String type, long revision, String node) throws IOException {
+        print(
+                revision + "\t" + type.toUpperCase(Locale.ROOT),
+                json -> begin(json, type, revision).field("node", node));
     }
 
-    private static String text(KeyValue kv) {
-        return kv.modRevision()
-                + "\tSTATE\t"
-                + Text.escaped(kv.key())
-                + '\t'
-                + Text.escaped(kv.value());
+    private void printState(KeyValue kv, String node) throws IOException {
+        long revision = kv.modRevision();
+        if (wantsJson())
+            printJson(json -> begin(json, "state", revision).fields(kv).field("node", node));
+        else streams().line(revision + "\tSTATE\t" + Text.pair(kv.key(), kv.value()));
     }
 
-    private static String json(CoalescedUpdate.State state, KeyValue kv) {
-        return new Json()
-                .object()
-                .field("type", "state")
-                .field("revision", kv.modRevision())
-                .fields(kv)
-                .field("node", state.node())
-                .end()
-                .toString();
+    private static String text(long revision, KeyChange change) {
+        String what =
+                switch (change) {
+                    case KeyChange.Put put -> "PUT\t" + Text.pair(put.key(), put.kv().value());
+                    case KeyChange.Delete delete -> "DELETE\t" + Text.escaped(delete.key());
+                };
+        String previous = change.previous().map(kv -> "\t" + Text.escaped(kv.value())).orElse("");
+        return revision + "\t" + what + previous;
     }
 
-    private String text(long revision, KeyChange change) {
-        var line = new StringBuilder().append(revision);
+    private static void fields(Json json, WatchUpdate update, KeyChange change) {
         switch (change) {
-            case KeyChange.Put put ->
-                    line.append("\tPUT\t")
-                            .append(Text.escaped(put.key()))
-                            .append('\t')
-                            .append(Text.escaped(put.kv().value()));
+            case KeyChange.Put put -> begin(json, "put", update.revision()).fields(put.kv());
             case KeyChange.Delete delete ->
-                    line.append("\tDELETE\t").append(Text.escaped(delete.key()));
-        }
-        change.previous().ifPresent(kv -> line.append('\t').append(Text.escaped(kv.value())));
-        return line.toString();
-    }
-
-    private static String json(WatchUpdate update, KeyChange change) {
-        var json = new Json().object();
-        switch (change) {
-            case KeyChange.Put put ->
-                    json.field("type", "put").field("revision", update.revision()).fields(put.kv());
-            case KeyChange.Delete delete ->
-                    json.field("type", "delete")
-                            .field("revision", update.revision())
-                            .field("key", delete.key());
+                    begin(json, "delete", update.revision()).field("key", delete.key());
         }
         change.previous().ifPresent(kv -> json.object("previous").fields(kv).end());
-        return json.field("node", update.node()).end().toString();
+        json.field("node", update.node());
+    }
+
+    private static Json begin(Json json, String type, long revision) {
+        return json.field("type", type).field("revision", revision);
     }
 }

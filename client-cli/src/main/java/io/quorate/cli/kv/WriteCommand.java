@@ -22,10 +22,7 @@ public abstract class WriteCommand extends KvCommand {
     @Override
     final KvClient configure(KvClient client) {
         if (fence.isEmpty()) return client;
-        try {
-            return client.with(client.options().withFence(Fence.parse(fence.get())));
-        } catch (IllegalArgumentException mangled) {
-            throw usageError(mangled.getMessage());
-        }
+        return orUsageError(
+                () -> client.with(client.options().withFence(Fence.parse(fence.get()))));
     }
 }

@@ -6,19 +6,16 @@ import io.quorate.client.Fence;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +35,9 @@ final class ChildProcess {
     /** How often to look for processes that still run. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** How long a killed process may take to end: one that waits for a disk ends later. */
+    /**
+     * How long to wait for a process after SIGKILL. A process blocked on a disk can take longer.
+     */
     private static final long KILLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** How long to wait for ended processes to be reaped: some init processes never do it. */
@@ -74,7 +73,7 @@ final class ChildProcess {
         return new ChildProcess(builder.start(), fence.toString());
     }
 
-    /** The command itself. */
+    /** The child process itself, without its descendants. */
     Process command() {
         return command;
     }
@@ -85,7 +84,11 @@ final class ChildProcess {
      */
     void terminate(Duration grace) {
         Set<Long> signalled = new HashSet<>();
-        boolean isOver = signalUntilExit(grace.toNanos(), each -> signal(each, signalled));
+        Consumer<ProcessHandle> terminateOnce =
+                process -> {
+                    if (signalled.add(process.pid())) process.destroy();
+                };
+        boolean isOver = signalUntilExit(grace.toNanos(), terminateOnce);
         boolean wasInterrupted = Thread.interrupted();
         if (!isOver) signalUntilExit(KILLED_NANOS_MAX, ProcessHandle::destroyForcibly);
         if (wasInterrupted) Thread.currentThread().interrupt();
@@ -96,9 +99,9 @@ final class ChildProcess {
      * looks for them after kvctl finds none.
      */
     void awaitGone() {
-        long terminate = System.nanoTime() + GONE_NANOS_MAX;
+        long deadline = System.nanoTime() + GONE_NANOS_MAX;
         while (ended.stream().anyMatch(ChildProcess::isKnown)) {
-            if (System.nanoTime() - terminate > 0 || Thread.currentThread().isInterrupted()) return;
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) return;
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
@@ -107,34 +110,26 @@ final class ChildProcess {
         return Files.exists(PROCESSES.resolve(Long.toString(process.pid())));
     }
 
-    private static boolean signal(ProcessHandle process, Set<Long> signalled) {
-        return signalled.add(process.pid()) && process.destroy();
-    }
-
-    private interface Signaller {
-        boolean signal(ProcessHandle process);
-    }
-
     /** Signals the running processes, again and again. Returns whether all have ended. */
-    private boolean signalUntilExit(long nanos, Signaller signaller) {
-        long terminate = System.nanoTime() + nanos;
+    private boolean signalUntilExit(long nanos, Consumer<ProcessHandle> signal) {
+        long deadline = System.nanoTime() + nanos;
         while (true) {
-            Map<Long, ProcessHandle> alive = alive();
+            Set<ProcessHandle> alive = alive();
             if (alive.isEmpty()) return true;
-            alive.values().forEach(signaller::signal);
-            ended.addAll(alive.values());
-            boolean isLate = System.nanoTime() - terminate > 0;
+            alive.forEach(signal);
+            ended.addAll(alive);
+            boolean isLate = System.nanoTime() - deadline > 0;
             if (isLate || Thread.currentThread().isInterrupted()) return false;
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    private Map<Long, ProcessHandle> alive() {
-        Map<Long, ProcessHandle> alive = new LinkedHashMap<>();
-        if (command.isAlive()) alive.put(command.pid(), command.toHandle());
-        Stream.concat(command.descendants(), marked())
+    private Set<ProcessHandle> alive() {
+        Set<ProcessHandle> alive = new LinkedHashSet<>();
+        if (command.isAlive()) alive.add(command.toHandle());
+        Stream.concat(command.descendants(), ProcessHandle.allProcesses().filter(this::isMarked))
                 .filter(ChildProcess::isRunning)
-                .forEach(process -> alive.put(process.pid(), process));
+                .forEach(alive::add);
         return alive;
     }
 
@@ -143,26 +138,10 @@ final class ChildProcess {
         return process.isAlive() && process.info().command().isPresent();
     }
 
-    /** The processes with the fencing token in their environment; none if /proc is unreadable. */
-    private Stream<ProcessHandle> marked() {
-        if (!Files.isDirectory(PROCESSES)) return Stream.empty();
-        var found = Stream.<ProcessHandle>builder();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
-            for (Path process : all) {
-                if (!isMarked(process)) continue;
-                long pid = Long.parseLong(process.getFileName().toString());
-                Optional<ProcessHandle> handle = ProcessHandle.of(pid);
-                handle.ifPresent(found);
-            }
-        } catch (IOException unreadable) {
-            return Stream.empty();
-        }
-        return found.build();
-    }
-
-    private boolean isMarked(Path process) {
+    /** Whether a process has the fencing token in its environment, as far as /proc shows. */
+    private boolean isMarked(ProcessHandle process) {
         try {
-            byte[] environment = Files.readAllBytes(process.resolve("environ"));
+            byte[] environment = Files.readAllBytes(PROCESSES.resolve(process.pid() + "/environ"));
             String text = new String(environment, StandardCharsets.ISO_8859_1);
             return Stream.of(text.split("\0"))
                     .filter(variable -> variable.startsWith(LOCKS + "="))

@@ -1,7 +1,6 @@
 package io.quorate.cli.lock;
 
-import io.quorate.cli.base.SharedOption;
-import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
@@ -20,7 +19,6 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
@@ -48,7 +46,7 @@ import java.util.concurrent.BlockingQueue;
             "  kvctl elect --listen scheduler",
             "  kvctl elect --listen --once scheduler"
         })
-public final class ElectCommand extends Subcommand {
+public final class ElectCommand extends KeyspaceScopedCommand {
 
     /** How many changes of the leader may wait to be printed. */
     private static final int NOTIFICATIONS_MAX = 64;
@@ -85,11 +83,6 @@ public final class ElectCommand extends Subcommand {
     private Duration ttl;
 
     @Override
-    public Set<SharedOption> uses() {
-        return SharedOption.ofRequests(SharedOption.KEYSPACE);
-    }
-
-    @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         if (listen == value.isPresent()) throw usageError("give either VALUE or --listen");
         if (once && !listen) throw usageError("--once needs --listen");
@@ -97,7 +90,7 @@ public final class ElectCommand extends Subcommand {
         rejectOptions("with --listen", "--ttl");
         if (!once) return observe(client, streams);
         Optional<Leader> leader = client.elections().leader(bytes(name)).leader();
-        streams.line(line(leader));
+        printLeader(leader);
         return leader.isPresent() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
@@ -114,7 +107,7 @@ public final class ElectCommand extends Subcommand {
                         won::isLeading,
                         won.lost(),
                         won::resign);
-        LockRunner.printFence(won.fence(), streams, wantsJson());
+        LockRunner.printFence(this, won.fence());
         return holding.untilInterrupted();
     }
 
@@ -137,7 +130,7 @@ public final class ElectCommand extends Subcommand {
             while (true) {
                 switch (notifications.take()) {
                     case Notification.Leads(Optional<Leader> leader) -> {
-                        streams.line(line(leader));
+                        printLeader(leader);
                         streams.flush();
                     }
                     case Notification.Ended(KvException why) -> {
@@ -155,27 +148,25 @@ public final class ElectCommand extends Subcommand {
     }
 
     /** If the queue is full, drops the oldest change: only the latest leader counts. */
-    private static void addLast(BlockingQueue<Notification> all, Notification notifications) {
-        while (!all.offer(notifications)) all.poll();
+    private static void addLast(BlockingQueue<Notification> all, Notification latest) {
+        while (!all.offer(latest)) all.poll();
     }
 
-    private String line(Optional<Leader> leader) {
-        if (wantsJson()) {
-            var json = new Json().object();
-            leader.ifPresent(
-                    who ->
-                            json.field("create_revision", who.fence().createRevision())
-                                    .field("key", who.fence().key())
-                                    .field("value", who.value()));
-            return json.end().toString();
-        }
-        return leader.map(
-                        who ->
-                                who.fence().createRevision()
-                                        + "\t"
-                                        + Text.escaped(who.fence().key())
-                                        + "\t"
-                                        + Text.escaped(who.value()))
-                .orElse("-");
+    private void printLeader(Optional<Leader> leader) throws IOException {
+        print(
+                leader.map(ElectCommand::text).orElse("-"),
+                json -> leader.ifPresent(who -> fields(json, who)));
+    }
+
+    private static String text(Leader leader) {
+        return leader.fence().createRevision()
+                + "\t"
+                + Text.pair(leader.fence().key(), leader.value());
+    }
+
+    private static void fields(Json json, Leader leader) {
+        json.field("create_revision", leader.fence().createRevision())
+                .field("key", leader.fence().key())
+                .field("value", leader.value());
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.cli.lock;
 
-import io.quorate.cli.base.SharedOption;
-import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.HeldLock;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 @Command(
         name = "lock",
@@ -45,7 +43,7 @@ import java.util.Set;
             "  kvctl lock jobs -- sh -c 'kvctl put --fence $QUORATE_FENCE last-run today'",
             "  kvctl lock --wait 5s jobs            prints key and fence, holds until Ctrl-C"
         })
-public final class LockCommand extends Subcommand {
+public final class LockCommand extends KeyspaceScopedCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
     private String name;
@@ -79,11 +77,6 @@ public final class LockCommand extends Subcommand {
     private Duration grace;
 
     @Override
-    public Set<SharedOption> uses() {
-        return SharedOption.ofRequests(SharedOption.KEYSPACE);
-    }
-
-    @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         if (command.isEmpty()) rejectOptions("without COMMAND", "--grace");
         interruption().onInterrupt(Thread.currentThread()::interrupt);
@@ -93,12 +86,8 @@ public final class LockCommand extends Subcommand {
                         ? locks.tryLock(bytes(name), waitLimit.get())
                         : Optional.of(locks.lock(bytes(name)));
         if (held.isEmpty()) {
-            streams.err()
-                    .println(
-                            "kvctl lock: another client still holds the lock '"
-                                    + name
-                                    + "'; nothing was changed. Try again, or give a longer"
-                                    + " --wait.");
+            String why = "another client still holds the lock '" + name + "'";
+            printNote(why + "; nothing was changed. Try again, or give a longer --wait.");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
         HeldLock lock = held.get();
@@ -112,7 +101,7 @@ public final class LockCommand extends Subcommand {
                         lock.lost(),
                         lock::release);
         if (!command.isEmpty()) return holding.run(command, lock.fence(), grace);
-        LockRunner.printFence(lock.fence(), streams, wantsJson());
+        LockRunner.printFence(this, lock.fence());
         return holding.untilInterrupted();
     }
 }

@@ -1,8 +1,8 @@
 package io.quorate.cli.lock;
 
 import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Fence;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /** Holds a lock or a leadership while a command runs or until Ctrl-C, and then releases it. */
 final class LockRunner {
 
-    /** The exit code of shells for a command that they cannot start. */
+    /** The exit code if the command cannot be started, the same as in a shell. */
     private static final int NOT_STARTED = 127;
 
     /** How long a command may take to end itself when kvctl is interrupted. */
@@ -58,21 +58,14 @@ final class LockRunner {
     }
 
     /** Prints the lock's key and fencing token. */
-    static void printFence(Fence fence, Streams streams, boolean wantsJson) throws IOException {
-        if (wantsJson) {
-            streams.line(
-                    new Json()
-                            .object()
-                            .field("key", fence.key())
-                            .field("create_revision", fence.createRevision())
-                            .field("fence", fence.toString())
-                            .end()
-                            .toString());
-        } else {
-            streams.line("key\t" + Text.escaped(fence.key()));
-            streams.line("fence\t" + fence);
-        }
-        streams.flush();
+    static void printFence(Subcommand command, Fence fence) throws IOException {
+        command.print(
+                "key\t" + Text.escaped(fence.key()) + "\nfence\t" + fence,
+                json ->
+                        json.field("key", fence.key())
+                                .field("create_revision", fence.createRevision())
+                                .field("fence", fence.toString()));
+        command.streams().flush();
     }
 
     /** Holds the lock until Ctrl-C, and returns the exit code. */
@@ -90,7 +83,7 @@ final class LockRunner {
             child = ChildProcess.start(command, fence, streams.inputOfProcesses());
         } catch (IOException cannotStart) {
             releaseOrWarn();
-            streams.err().println("kvctl " + verb + ": " + cannotStart.getMessage().strip() + ".");
+            warn(cannotStart.getMessage().strip() + ".");
             return NOT_STARTED;
         }
         Process process = child.command();
@@ -122,8 +115,7 @@ final class LockRunner {
 
     private int reportLost(String more) {
         String why = lost.isDone() ? lost.join().facts() : "its lease could not be renewed in time";
-        streams.err().println("kvctl " + verb + ": " + held + " was lost: " + why + "." + more);
-        streams.err().flush();
+        warn(held + " was lost: " + why + "." + more);
         return ExitCode.LOST;
     }
 
@@ -132,17 +124,16 @@ final class LockRunner {
         try {
             release.get().get();
         } catch (ExecutionException failed) {
-            streams.err()
-                    .println(
-                            "kvctl "
-                                    + verb
-                                    + ": "
-                                    + held
-                                    + " could not be released, and ends with its lease: "
-                                    + failed.getCause().getMessage());
+            String why = failed.getCause().getMessage();
+            warn(held + " could not be released, and ends with its lease: " + why);
         } catch (InterruptedException again) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void warn(String text) {
+        streams.error("kvctl " + verb + ": " + text);
+        streams.err().flush();
     }
 
     private static void waitFor(CompletableFuture<?> future) {

@@ -21,15 +21,9 @@ public final class HeaderFormatter {
     /** Describes the header in one line of text. */
     public static String describe(Header header) {
         if (header.quorum().isPresent()) return QuorumFormatter.describeRead(header.quorum().get());
-        return header.node()
-                + " answered in term "
-                + header.term()
-                + (header.group() == Groups.FIRST ? "" : " of group " + header.group())
-                + ": revision "
-                + header.revision()
-                + ", "
-                + describeLevel(header.level())
-                + ".";
+        String group = header.group() == Groups.FIRST ? "" : " of group " + header.group();
+        String who = header.node() + " answered in term " + header.term() + group;
+        return who + ": revision " + header.revision() + ", " + describeLevel(header.level()) + ".";
     }
 
     private static String describeLevel(Optional<Consistency> level) {

@@ -81,12 +81,12 @@ public final class Json {
         return write(() -> generator.writeArrayFieldStart(name));
     }
 
-    /** A text that is a list's element. */
+    /** Writes a string as an element of the open list. */
     public Json value(String value) {
         return write(() -> generator.writeString(value));
     }
 
-    /** A number that is a list's element. */
+    /** Writes a number as an element of the open list. */
     public Json value(long value) {
         return write(() -> generator.writeNumber(value));
     }
@@ -134,7 +134,12 @@ public final class Json {
         return end();
     }
 
-    /** The header of a response. */
+    /** Writes a list with an object for each value, which has only the field "value". */
+    public Json values(String name, List<Bytes> values) {
+        return objects(name, values, value -> field("value", value));
+    }
+
+    /** Writes the header of a response as the field {@code header}. */
     public Json header(Header header) {
         object("header")
                 .field("cluster_id", HexFormat.of().toHexDigits(header.clusterId()))
@@ -142,7 +147,9 @@ public final class Json {
                 .field("term", header.term())
                 .field("revision", header.revision());
         header.level().ifPresent(level -> field("level", level.toString()));
-        header.level().ifPresent(this::staleness);
+        if (header.level().orElse(null) instanceof Consistency.Bounded(Duration staleness)) {
+            field("staleness_ms", staleness.toMillis());
+        }
         group(header.group());
         header.quorum().ifPresent(receipt -> QuorumFormatter.fields(this, receipt));
         return end();
@@ -155,12 +162,7 @@ public final class Json {
         return number == Groups.FIRST ? this : field("group", number);
     }
 
-    private void staleness(Consistency level) {
-        if (!(level instanceof Consistency.Bounded(Duration staleness))) return;
-        field("staleness_ms", staleness.toMillis());
-    }
-
-    /** A key, its value and its history, as fields of the object that is open. */
+    /** Writes a key with its value, revisions and lease as fields of the open object. */
     public Json fields(KeyValue kv) {
         field("key", kv.key())
                 .field("value", kv.value())

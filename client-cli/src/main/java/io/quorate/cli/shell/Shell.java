@@ -84,7 +84,7 @@ public final class Shell {
             try {
                 commands = ShellTokenizer.of(line.get());
             } catch (ShellTokenizer.SyntaxException unfinished) {
-                streams.err().println("kvctl shell: " + unfinished.getMessage() + ".");
+                streams.error("kvctl shell: " + unfinished.getMessage() + ".");
                 commands = List.of();
                 code = ExitCode.USAGE;
                 if (onFailure == OnFailure.ENDS) return code;
@@ -99,7 +99,7 @@ public final class Shell {
 
     private int execute(List<String> words, Interruption interruption) {
         if (words.getFirst().equals("shell")) {
-            streams.err().println("kvctl shell: you are in the shell already; 'exit' ends it.");
+            streams.error("kvctl shell: you are in the shell already; 'exit' ends it.");
             return ExitCode.USAGE;
         }
         int code = runner.run(words.toArray(String[]::new), streams, interruption, clients);

@@ -45,8 +45,7 @@ final class ShellTokenizer {
 
     private void step(char c) throws SyntaxException {
         switch (c) {
-            case '\'' -> quoted(c);
-            case '"' -> quoted(c);
+            case '\'', '"' -> quoted(c);
             case '\\' -> take(next("nothing follows the backslash"));
             case '#' -> {
                 if (inWord) take(c);

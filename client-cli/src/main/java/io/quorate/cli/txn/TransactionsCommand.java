@@ -1,13 +1,75 @@
 package io.quorate.cli.txn;
 
 import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
+import io.quorate.client.KvClient;
+import io.quorate.client.Transactions;
 
 import picocli.CommandLine.Command;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
 @Command(
         name = "transactions",
         synopsisSubcommandLabel = "COMMAND",
         description = "Shows the open transactions across groups.",
-        subcommands = TransactionsListCommand.class,
+        subcommands = TransactionsCommand.ListAll.class,
         footer = {"", "'kvctl txn' runs them.", "", "Examples:", "  kvctl transactions list"})
-public final class TransactionsCommand extends CommandGroup {}
+public final class TransactionsCommand extends CommandGroup {
+    @Command(
+            name = "list",
+            description = "Shows the transactions that are not complete, and what they wait for.",
+            footer = {
+                "",
+                "This works without a majority, too. A transaction goes on by itself once the"
+                        + " groups",
+                "that it waits for have a majority: see 'kvctl group list'.",
+                "",
+                "Examples:",
+                "  kvctl transactions list"
+            })
+    static final class ListAll extends Subcommand {
+
+        @Override
+        protected int run(KvClient client, Streams streams) throws IOException {
+            List<Transactions.Open> open = client.transactions().list().transactions();
+            if (wantsJson()) {
+                for (Transactions.Open txn : open) printJson(json -> fields(json, txn));
+            } else if (open.isEmpty()) {
+                streams.line("no transaction is open");
+            } else {
+                var table = new Table("ID", "STAGE", "AGE", "GROUPS", "WAITS FOR");
+                for (Transactions.Open txn : open)
+                    table.row(
+                            txn.id(),
+                            Text.lowerCase(txn.stage()),
+                            String.format(Locale.ROOT, "%.1fs", txn.age().toMillis() / 1e3),
+                            numbers(txn.groups()),
+                            numbers(txn.waitsFor()));
+                table.print(streams);
+            }
+            return ExitCode.DONE;
+        }
+
+        private static void fields(Json json, Transactions.Open txn) {
+            json.field("id", txn.id()).field("stage", Text.lowerCase(txn.stage()));
+            json.field("age_ms", txn.age().toMillis()).list("groups");
+            txn.groups().forEach(json::value);
+            json.endList().list("waits_for");
+            txn.waitsFor().forEach(json::value);
+            json.endList();
+        }
+
+        private static String numbers(List<Integer> groups) {
+            return groups.stream().map(String::valueOf).collect(Collectors.joining(","));
+        }
+    }
+}

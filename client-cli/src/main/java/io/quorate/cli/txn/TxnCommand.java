@@ -7,6 +7,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
+import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.MultiTxn;
@@ -88,58 +89,47 @@ public final class TxnCommand extends WriteCommand {
         if (isGiven("--keyspace"))
             throw usageError("--keyspace has no effect on a transaction with parts");
         MultiTxnResult result = store.txn(txn);
-        if (wantsJson()) streams.line(json(result));
+        if (wantsJson()) printJson(json -> fields(json, result));
         else print(result, streams);
         return result.succeeded() ? ExitCode.DONE : ExitCode.COMPARE_FAILED;
     }
 
     private static void print(MultiTxnResult result, Streams streams) throws IOException {
-        streams.line(
-                result.failed()
-                        .map(
-                                failed ->
-                                        "failure: compare "
-                                                + (failed.index() + 1)
-                                                + " in "
-                                                + failed.keyspace()
-                                                + " does not hold")
-                        .orElse("success"));
+        Optional<String> failed =
+                result.failed().map(it -> "compare " + (it.index() + 1) + " in " + it.keyspace());
+        streams.line(failed.map(it -> "failure: " + it + " does not hold").orElse("success"));
         for (var part : result.headers().entrySet()) {
             streams.line("in " + part.getKey() + ": revision " + part.getValue().revision());
             if (result.succeeded()) print(result.in(part.getKey()).results(), streams);
         }
     }
 
-    private static String json(MultiTxnResult result) {
-        var json = new Json().object().field("succeeded", result.succeeded());
-        result.failed()
-                .ifPresent(
-                        failed ->
-                                json.field("failed_keyspace", failed.keyspace())
-                                        .field("failed_compare", failed.index() + 1));
-        json.list("parts");
-        result.headers()
-                .forEach(
-                        (keyspace, header) -> {
-                            json.object()
-                                    .field("keyspace", keyspace)
-                                    .field("group", header.group())
-                                    .field("revision", header.revision());
-                            if (result.succeeded()) results(json, result.in(keyspace).results());
-                            json.end();
-                        });
-        return json.endList().header(result.header()).end().toString();
+    private static void fields(Json json, MultiTxnResult result) {
+        json.field("succeeded", result.succeeded());
+        if (result.failed().isPresent()) {
+            var failed = result.failed().get();
+            json.field("failed_keyspace", failed.keyspace())
+                    .field("failed_compare", failed.index() + 1);
+        }
+        json.objects("parts", result.headers().keySet(), keyspace -> part(json, result, keyspace));
+        json.header(result.header());
+    }
+
+    private static void part(Json json, MultiTxnResult result, String keyspace) {
+        Header header = result.headers().get(keyspace);
+        json.field("keyspace", keyspace)
+                .field("group", header.group())
+                .field("revision", header.revision());
+        if (result.succeeded()) results(json, result.in(keyspace).results());
     }
 
     private int run(Kv store, Txn txn, Streams streams) throws IOException {
         if (txn.equals(Txn.when())) throw usageError("the transaction is empty");
-        Optional<TxnResult> decided = runTxn(store, txn, streams);
+        Optional<TxnResult> decided = runTxn(store, txn);
         if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
         TxnResult result = decided.get();
         if (wantsJson()) {
-            var json = new Json().object();
-            branch(json, result.branch());
-            streams.line(json.header(result.header()).end().toString());
+            printJson(json -> branch(json, result.branch()).header(result.header()));
         } else {
             String done = result.succeeded() ? "success" : "failure";
             streams.line(done + ", revision " + result.header().revision());
@@ -149,12 +139,9 @@ public final class TxnCommand extends WriteCommand {
     }
 
     private String text(Streams streams) throws IOException {
-        if (text.isEmpty() && streams.inIsTerminal()) {
-            streams.err().println("kvctl txn: type the transaction, and then Ctrl-D.");
-        }
-        return text.isPresent()
-                ? text.get()
-                : Arguments.string(ByteOrderMark.strip(streams.in().readAllBytes()));
+        if (text.isPresent()) return text.get();
+        if (streams.inIsTerminal()) printNote("type the transaction, and then Ctrl-D.");
+        return Arguments.string(ByteOrderMark.strip(streams.in().readAllBytes()));
     }
 
     private static void print(List<TxnResult.Each> results, Streams streams) throws IOException {
@@ -164,39 +151,29 @@ public final class TxnCommand extends WriteCommand {
                 case TxnResult.Deleted deleted -> streams.line("deleted " + deleted.count());
                 case TxnResult.Read read -> {
                     streams.line("found " + read.kvs().size());
-                    for (KeyValue kv : read.kvs()) {
-                        streams.line(Text.escaped(kv.key()) + "\t" + Text.escaped(kv.value()));
-                    }
+                    for (KeyValue kv : read.kvs()) streams.line(Text.pair(kv.key(), kv.value()));
                 }
                 case TxnResult.Branch nested -> print(nested.results(), streams);
             }
         }
     }
 
-    private static void branch(Json json, TxnResult.Branch branch) {
-        results(json.field("succeeded", branch.succeeded()), branch.results());
+    private static Json branch(Json json, TxnResult.Branch branch) {
+        return results(json.field("succeeded", branch.succeeded()), branch.results());
     }
 
-    private static void results(Json json, List<TxnResult.Each> results) {
-        json.list("results");
-        for (TxnResult.Each each : results) {
-            json.object();
-            switch (each) {
-                case TxnResult.Put _ -> json.field("operation", "put");
-                case TxnResult.Deleted deleted ->
-                        json.field("operation", "delete").field("deleted", deleted.count());
-                case TxnResult.Read read -> {
-                    json.field("operation", "read").list("kvs");
-                    for (KeyValue kv : read.kvs()) json.object().fields(kv).end();
-                    json.endList();
-                }
-                case TxnResult.Branch nested -> {
-                    json.field("operation", "txn");
-                    branch(json, nested);
-                }
-            }
-            json.end();
+    private static Json results(Json json, List<TxnResult.Each> results) {
+        return json.objects("results", results, result -> fields(json, result));
+    }
+
+    private static void fields(Json json, TxnResult.Each result) {
+        switch (result) {
+            case TxnResult.Put _ -> json.field("operation", "put");
+            case TxnResult.Deleted deleted ->
+                    json.field("operation", "delete").field("deleted", deleted.count());
+            case TxnResult.Read read ->
+                    json.field("operation", "read").objects("kvs", read.kvs(), json::fields);
+            case TxnResult.Branch nested -> branch(json.field("operation", "txn"), nested);
         }
-        json.endList();
     }
 }

@@ -1,12 +1,17 @@
 package io.quorate.cli.txn;
 
 import io.quorate.cli.base.LeaseIdConverter;
+import io.quorate.cli.kv.RangeOptions;
+import io.quorate.cli.kv.RangeOptions.By;
+import io.quorate.cli.kv.RangeOptions.Order;
+import io.quorate.cli.txn.TxnTokenizer.Statement;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Field;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.Keys;
 import io.quorate.client.MultiTxn;
+import io.quorate.client.RangeQuery;
 import io.quorate.client.Txn;
 
 import java.util.ArrayList;
@@ -37,18 +42,14 @@ final class TxnParser {
         ELSE
     }
 
-    /** What can be compared. */
+    /** The words with which a compare can begin. */
     private static final List<String> TARGETS =
             List.of("value", "version", "create", "mod", "lease", "exists", "absent");
-
-    private final List<Compare> compares = new ArrayList<>();
-    private final List<Txn.Operation> success = new ArrayList<>();
-    private final List<Txn.Operation> failure = new ArrayList<>();
 
     private TxnParser() {}
 
     static Txn read(String text) throws SyntaxException {
-        return new TxnParser().txn(TxnTokenizer.statements(text));
+        return txn(TxnTokenizer.statements(text));
     }
 
     /**
@@ -56,12 +57,12 @@ final class TxnParser {
      * KEYSPACE:}. Empty if the text has no such section.
      */
     static Optional<MultiTxn> readParts(String text) throws SyntaxException {
-        List<TxnTokenizer.Statement> statements = TxnTokenizer.statements(text);
-        if (statements.stream().noneMatch(TxnTokenizer.Statement::beginsPart))
-            return Optional.empty();
+        List<Statement> statements = TxnTokenizer.statements(text);
+        if (statements.stream().noneMatch(Statement::beginsPart)) return Optional.empty();
         if (!statements.getFirst().beginsPart())
-            throw syntaxError(
-                    statements.getFirst(), "begin every part with 'in KEYSPACE:', also the first");
+            throw statements
+                    .getFirst()
+                    .error("begin every part with 'in KEYSPACE:', also the first");
         List<MultiTxn.Part> parts = new ArrayList<>();
         int from = 0;
         while (from < statements.size()) {
@@ -73,87 +74,54 @@ final class TxnParser {
         return Optional.of(new MultiTxn(parts));
     }
 
-    private static MultiTxn.Part part(
-            TxnTokenizer.Statement head, List<TxnTokenizer.Statement> body) throws SyntaxException {
+    private static MultiTxn.Part part(Statement head, List<Statement> body) throws SyntaxException {
         String name = head.size() == 2 ? head.word(1) : "";
         if (name.length() < 2 || !name.endsWith(":"))
-            throw syntaxError(head, "begin a part with 'in KEYSPACE:'");
-        Txn txn = new TxnParser().txn(body);
-        if (txn.equals(Txn.when())) throw syntaxError(head, "the part 'in " + name + "' is empty");
-        if (!txn.failure().isEmpty())
-            throw syntaxError(head, "a transaction with parts has no 'else'");
+            throw head.error("begin a part with 'in KEYSPACE:'");
+        Txn txn = txn(body);
+        if (txn.equals(Txn.when())) throw head.error("the part 'in " + name + "' is empty");
+        if (!txn.failure().isEmpty()) throw head.error("a transaction with parts has no 'else'");
         return new MultiTxn.Part(name.substring(0, name.length() - 1), txn);
     }
 
-    private Txn txn(List<TxnTokenizer.Statement> statements) throws SyntaxException {
+    private static Txn txn(List<Statement> statements) throws SyntaxException {
+        List<Compare> compares = new ArrayList<>();
+        List<Txn.Operation> success = new ArrayList<>();
+        List<Txn.Operation> failure = new ArrayList<>();
         Section section = Section.THEN;
         Section last = Section.IF;
-        for (TxnTokenizer.Statement statement : statements) {
-            int from = 0;
-            String first = statement.word(0);
-            if (first.equals("if") || first.equals("then") || first.equals("else")) {
-                section = Section.valueOf(first.toUpperCase(Locale.ROOT));
-                if (section.compareTo(last) < 0) {
-                    throw syntaxError(
-                            statement,
-                            "'" + first + "' comes too late: the order is if, then, else");
-                }
-                from = 1;
+        for (Statement whole : statements) {
+            String first = whole.word(0);
+            boolean beginsSection = List.of("if", "then", "else").contains(first);
+            if (beginsSection) section = Section.valueOf(first.toUpperCase(Locale.ROOT));
+            if (section.compareTo(last) < 0) {
+                throw whole.error("'" + first + "' comes too late: the order is if, then, else");
             }
             last = section;
-            if (from == statement.size()) continue;
+            Statement statement = beginsSection ? whole.skip(1) : whole;
+            if (statement.size() == 0) continue;
             switch (section) {
-                case IF -> compares.add(compare(statement, from));
-                case THEN -> success.add(operation(statement, from));
-                case ELSE -> failure.add(operation(statement, from));
+                case IF -> compares.add(compare(statement));
+                case THEN -> success.add(operation(statement));
+                case ELSE -> failure.add(operation(statement));
             }
         }
         return new Txn(compares, success, failure);
     }
 
-    private static Compare compare(TxnTokenizer.Statement statement, int from)
-            throws SyntaxException {
-        String target = statement.word(from);
-        if (!TARGETS.contains(target)) {
-            throw syntaxError(
-                    statement, "'" + target + "' is not one of " + String.join(", ", TARGETS));
-        }
+    private static Compare compare(Statement statement) throws SyntaxException {
+        String target = oneOf(statement, 0, TARGETS);
         boolean isOfExistence = target.equals("exists") || target.equals("absent");
         int words = isOfExistence ? 2 : 4;
         String form = target + (isOfExistence ? "(KEY)" : "(KEY) = OPERAND");
-        if (statement.size() - from < words) {
-            throw syntaxError(statement, "write the compare as " + form);
-        }
-        if (statement.size() - from > words) {
-            throw unexpected(statement, from + words, form + "; " + form);
-        }
-        Bytes key = statement.bytes(from + 1);
-        switch (target) {
-            case "exists" -> {
-                return Compare.exists(key);
-            }
-            case "absent" -> {
-                return Compare.absent(key);
-            }
-            default -> {}
-        }
-        Relation relation =
-                switch (statement.word(from + 2)) {
-                    case "=" -> Relation.EQUAL;
-                    case "!=" -> Relation.NOT_EQUAL;
-                    case "<" -> Relation.LESS;
-                    case ">" -> Relation.GREATER;
-                    default ->
-                            throw syntaxError(
-                                    statement,
-                                    "'"
-                                            + statement.word(from + 2)
-                                            + "' is not one of = != < >: write the compare as "
-                                            + form);
-                };
-        if (target.equals("value")) {
-            return Compare.value(Keys.of(key), relation, statement.bytes(from + 3));
-        }
+        if (statement.size() < words) throw statement.error("write the compare as " + form);
+        if (statement.size() > words) throw unexpected(statement, words, form);
+        Bytes key = statement.bytes(1);
+        if (target.equals("exists")) return Compare.exists(key);
+        if (target.equals("absent")) return Compare.absent(key);
+        Relation relation = relation(statement, form);
+        if (target.equals("value"))
+            return Compare.value(Keys.of(key), relation, statement.bytes(3));
         Field field =
                 switch (target) {
                     case "version" -> Field.VERSION;
@@ -162,99 +130,113 @@ final class TxnParser {
                     default -> Field.LEASE;
                 };
         long operand =
-                field == Field.LEASE ? lease(statement, from + 3) : number(statement, from + 3);
+                number(
+                        statement,
+                        3,
+                        field == Field.LEASE ? LeaseIdConverter::parse : Long::parseLong);
         return Compare.number(Keys.of(key), field, relation, operand);
     }
 
-    static long number(TxnTokenizer.Statement statement, int at) throws SyntaxException {
-        return number(statement, at, Long::parseLong);
+    private static Relation relation(Statement compare, String form) throws SyntaxException {
+        String sign = compare.word(2);
+        return switch (sign) {
+            case "=" -> Relation.EQUAL;
+            case "!=" -> Relation.NOT_EQUAL;
+            case "<" -> Relation.LESS;
+            case ">" -> Relation.GREATER;
+            default ->
+                    throw compare.error(
+                            "'" + sign + "' is not one of = != < >: write the compare as " + form);
+        };
     }
 
-    private static long lease(TxnTokenizer.Statement statement, int at) throws SyntaxException {
-        return number(statement, at, LeaseIdConverter::parse);
+    private static Txn.Operation operation(Statement statement) throws SyntaxException {
+        return switch (oneOf(statement, 0, List.of("put", "get", "delete", "range"))) {
+            case "put" -> put(statement);
+            case "get" -> Txn.read(key(statement));
+            case "delete" -> Txn.delete(statement.size() == 2 ? key(statement) : keys(statement));
+            default -> Txn.read(range(statement));
+        };
     }
 
-    private static long number(
-            TxnTokenizer.Statement statement, int at, ToLongFunction<String> parser)
+    private static Txn.Operation put(Statement statement) throws SyntaxException {
+        boolean isLeased = statement.size() >= 5 && statement.word(1).equals("--lease");
+        requireWords(statement, isLeased ? 5 : 3);
+        int key = isLeased ? 3 : 1;
+        long lease = isLeased ? number(statement, 2, LeaseIdConverter::parse) : 0;
+        return Txn.put(statement.bytes(key), statement.bytes(key + 1), lease);
+    }
+
+    private static Keys key(Statement statement) throws SyntaxException {
+        requireWords(statement, 2);
+        return Keys.of(statement.bytes(1));
+    }
+
+    private static Keys keys(Statement statement) throws SyntaxException {
+        requireWords(statement, 3);
+        if (statement.word(1).equals("--prefix")) return Keys.prefix(statement.bytes(2));
+        return Keys.between(statement.bytes(1), statement.bytes(2));
+    }
+
+    /** Parses {@code range}, its options, and then two bounds or {@code --prefix} and a prefix. */
+    private static RangeQuery range(Statement statement) throws SyntaxException {
+        long limit = 0;
+        By by = By.key;
+        Order order = Order.asc;
+        Statement rest = statement.skip(1);
+        // The last two words are never an option: they are the bounds of the range.
+        for (; rest.size() >= 4; rest = rest.skip(2)) {
+            String option = rest.word(0);
+            if (option.equals("--limit")) limit = number(rest, 1, Long::parseLong);
+            else if (option.equals("--sort-by")) by = oneOf(rest, 1, List.of(By.values()));
+            else if (option.equals("--order")) order = oneOf(rest, 1, List.of(Order.values()));
+            else break;
+        }
+        if (rest.size() != 2)
+            throw rest.error("'range' takes 2 words after its options, not " + rest.size());
+        RangeQuery whole =
+                rest.word(0).equals("--prefix")
+                        ? RangeQuery.prefix(rest.bytes(1))
+                        : RangeQuery.between(rest.bytes(0), rest.bytes(1));
+        return RangeOptions.sorted(whole.limitedTo(limit), by, order);
+    }
+
+    /** The choice whose name is the statement's word at an index. */
+    private static <T> T oneOf(Statement statement, int at, List<T> choices)
+            throws SyntaxException {
+        String word = statement.word(at);
+        List<String> names = choices.stream().map(Object::toString).toList();
+        if (names.contains(word)) return choices.get(names.indexOf(word));
+        throw statement.error("'" + word + "' is not one of " + String.join(", ", names));
+    }
+
+    private static long number(Statement statement, int at, ToLongFunction<String> parser)
             throws SyntaxException {
         String word = statement.word(at);
         try {
             long number = parser.applyAsLong(word);
             if (number >= 0) return number;
         } catch (NumberFormatException none) {
-            throw syntaxError(statement, "'" + word + "' is not a number");
+            throw statement.error("'" + word + "' is not a number");
         }
-        throw syntaxError(statement, "'" + word + "' is negative");
+        throw statement.error("'" + word + "' is negative");
     }
 
-    private static Txn.Operation operation(TxnTokenizer.Statement statement, int from)
-            throws SyntaxException {
-        String verb = statement.word(from);
-        int words = statement.size() - from;
-        boolean ofPrefix = words > 1 && statement.word(from + 1).equals("--prefix");
-        return switch (verb) {
-            case "put" -> {
-                boolean leased = words >= 5 && statement.word(from + 1).equals("--lease");
-                requireWords(statement, from, leased ? 5 : 3);
-                int key = leased ? from + 3 : from + 1;
-                long lease = leased ? lease(statement, from + 2) : 0;
-                yield Txn.put(statement.bytes(key), statement.bytes(key + 1), lease);
-            }
-            case "get" -> {
-                requireWords(statement, from, 2);
-                yield Txn.read(Keys.of(statement.bytes(from + 1)));
-            }
-            case "delete" -> {
-                if (words == 2) yield Txn.delete(Keys.of(statement.bytes(from + 1)));
-                requireWords(statement, from, 3);
-                yield Txn.delete(keys(statement, from, ofPrefix));
-            }
-            case "range" -> Txn.read(TxnRangeParser.read(statement, from));
-            default ->
-                    throw syntaxError(
-                            statement, "'" + verb + "' is not one of put, get, delete, range");
-        };
-    }
-
-    private static Keys keys(TxnTokenizer.Statement statement, int from, boolean ofPrefix) {
-        return ofPrefix
-                ? Keys.prefix(statement.bytes(from + 2))
-                : Keys.between(statement.bytes(from + 1), statement.bytes(from + 2));
-    }
-
-    private static void requireWords(TxnTokenizer.Statement statement, int from, int count)
-            throws SyntaxException {
-        int found = statement.size() - from;
-        if (found > count) {
-            String verb = statement.word(from);
-            String form = verb + (verb.equals("put") ? " KEY VALUE" : " KEY");
-            throw unexpected(statement, from + count, form + "; " + form);
+    private static void requireWords(Statement statement, int count) throws SyntaxException {
+        String verb = statement.word(0);
+        if (statement.size() > count) {
+            throw unexpected(statement, count, verb + (verb.equals("put") ? " KEY VALUE" : " KEY"));
         }
-        if (found < count) {
-            throw syntaxError(
-                    statement,
-                    "'"
-                            + statement.word(from)
-                            + "' takes "
-                            + (count - 1)
-                            + " words after it, not "
-                            + (found - 1));
+        if (statement.size() < count) {
+            String takes = "'" + verb + "' takes " + (count - 1) + " words after it";
+            throw statement.error(takes + ", not " + (statement.size() - 1));
         }
     }
 
-    private static SyntaxException unexpected(
-            TxnTokenizer.Statement statement, int at, String right) {
-        return syntaxError(
-                statement,
-                "'"
-                        + statement.word(at)
-                        + "' was not expected after '"
-                        + statement.word(at - 1)
-                        + "': quote words with spaces, and write several as "
-                        + right);
-    }
-
-    static SyntaxException syntaxError(TxnTokenizer.Statement statement, String why) {
-        return new SyntaxException(statement.line(), why);
+    private static SyntaxException unexpected(Statement statement, int at, String form) {
+        String what =
+                "'" + statement.word(at) + "' was not expected after '" + statement.word(at - 1);
+        return statement.error(
+                what + "': quote words with spaces, and write several as " + form + "; " + form);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.txn;
 
 import io.quorate.cli.base.Escapes;
 import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.txn.TxnParser.SyntaxException;
 import io.quorate.client.Bytes;
 
 import java.util.ArrayDeque;
@@ -32,11 +33,20 @@ final class TxnTokenizer {
             return words.get(at);
         }
 
+        /** The statement without its first words. */
+        Statement skip(int count) {
+            return new Statement(line, words.subList(count, words.size()));
+        }
+
+        SyntaxException error(String why) {
+            return new SyntaxException(line, why);
+        }
+
         boolean beginsPart() {
             return words.getFirst().equals("in");
         }
 
-        /** A key or a value. */
+        /** A word as the bytes of a key or a value. */
         Bytes bytes(int at) {
             return Subcommand.bytes(words.get(at));
         }
@@ -52,7 +62,7 @@ final class TxnTokenizer {
     private boolean isQuoted;
     private boolean inCompares;
 
-    /** The open parentheses of a compare, the last one first. */
+    /** The parentheses of the current compare that are not closed yet, innermost first. */
     private final Deque<Parenthesis> open = new ArrayDeque<>();
 
     /** What a pair of parentheses in a compare is for. */
@@ -66,14 +76,14 @@ final class TxnTokenizer {
         this.text = text;
     }
 
-    static List<Statement> statements(String text) throws TxnParser.SyntaxException {
+    static List<Statement> statements(String text) throws SyntaxException {
         var split = new TxnTokenizer(text);
         while (split.at < text.length()) split.step();
         split.endStatement();
         return split.statements;
     }
 
-    private void step() throws TxnParser.SyntaxException {
+    private void step() throws SyntaxException {
         char c = text.charAt(at);
         switch (c) {
             case '\n', ';' -> {
@@ -105,7 +115,7 @@ final class TxnTokenizer {
     }
 
     /** Reads a comparison operator or a parenthesis. */
-    private void sign(char c) throws TxnParser.SyntaxException {
+    private void sign(char c) throws SyntaxException {
         if (c == '(' || c == ')') {
             parenthesis(c);
             return;
@@ -117,7 +127,7 @@ final class TxnTokenizer {
         words.add(hasMore ? c + "=" : String.valueOf(c));
     }
 
-    private void opens() throws TxnParser.SyntaxException {
+    private void opens() throws SyntaxException {
         int before = words.size() + (inWord ? 1 : 0);
         boolean isFirstOfIf = !words.isEmpty() && words.getFirst().equals("if");
         boolean isAfterTarget = before == (isFirstOfIf ? 2 : 1);
@@ -127,7 +137,7 @@ final class TxnTokenizer {
     }
 
     /** Reads a parenthesis. It is kept in a word such as {@code job()}, and dropped elsewhere. */
-    private void parenthesis(char c) throws TxnParser.SyntaxException {
+    private void parenthesis(char c) throws SyntaxException {
         if (c == '(') opens();
         if (open.isEmpty()) throw unquoted();
         boolean isPart = (c == '(' ? open.peek() : open.pop()) == Parenthesis.PART_OF_WORD;
@@ -139,14 +149,13 @@ final class TxnTokenizer {
         }
     }
 
-    private TxnParser.SyntaxException unquoted() {
-        return new TxnParser.SyntaxException(
-                line, "put '...' around a key or value with such a ( or )");
+    private SyntaxException unquoted() {
+        return new SyntaxException(line, "put '...' around a key or value with such a ( or )");
     }
 
-    private void single() throws TxnParser.SyntaxException {
+    private void single() throws SyntaxException {
         int end = text.indexOf('\'', at + 1);
-        if (end < 0) throw new TxnParser.SyntaxException(line, "a ' is not closed");
+        if (end < 0) throw new SyntaxException(line, "a ' is not closed");
         isQuoted = true;
         append(text.substring(at + 1, end));
         at = end + 1;
@@ -158,7 +167,7 @@ final class TxnTokenizer {
         inWord = true;
     }
 
-    private void quoted() throws TxnParser.SyntaxException {
+    private void quoted() throws SyntaxException {
         int begun = line;
         at++;
         inWord = true;
@@ -168,17 +177,17 @@ final class TxnTokenizer {
             if (c == '\\') escaped();
             else append(String.valueOf(c));
         }
-        if (at == text.length()) throw new TxnParser.SyntaxException(begun, "a \" is not closed");
+        if (at == text.length()) throw new SyntaxException(begun, "a \" is not closed");
         at++;
     }
 
-    private void escaped() throws TxnParser.SyntaxException {
+    private void escaped() throws SyntaxException {
         try {
             Escapes.Read escape = Escapes.read(text, at);
             word.append(escape.text());
             at = escape.end();
         } catch (Escapes.Unknown unknown) {
-            throw new TxnParser.SyntaxException(line, unknown.getMessage());
+            throw new SyntaxException(line, unknown.getMessage());
         }
     }
 
