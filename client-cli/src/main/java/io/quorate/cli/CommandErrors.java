@@ -45,10 +45,8 @@ final class CommandErrors {
         return switch (failure) {
             case KvException why -> {
                 Set<String> options = command.getCommandSpec().optionsMap().keySet();
-                streams.error(
-                        json
-                                ? ErrorMessages.json(verb, why)
-                                : ErrorMessages.message(verb, options, why));
+                String text = ErrorMessages.message(verb, options, why);
+                streams.error(json ? ErrorMessages.json(verb, why) : text);
                 boolean interrupted = subcommand instanceof Subcommand sub && sub.wasInterrupted();
                 int code = ErrorMessages.exitCode(why);
                 yield interrupted && code != ExitCode.OUTCOME_UNKNOWN

@@ -4,6 +4,8 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIS
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.cli.auth.AuthCommand;
 import io.quorate.cli.auth.RoleCommand;
 import io.quorate.cli.auth.UserCommand;
@@ -64,6 +66,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -172,10 +175,11 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
             if (VersionCommand.isAskedBy(args)) {
                 code = VersionCommand.printText(streams);
             } else {
-                var help = new HelpWriter(streams);
+                // picocli's writer would hide a failed write, so help is printed from a buffer.
+                var help = new StringWriter();
                 var line = commandLine(args, new Kvctl(streams, interruption, clients), help);
                 code = line.execute(OptionOrder.behindCommand(line, args));
-                help.check();
+                if (!help.getBuffer().isEmpty()) streams.write(help.toString().getBytes(UTF_8));
             }
             if (code != ExitCode.BROKEN_STREAM) streams.flush();
         } catch (Streams.BrokenStream broken) {
@@ -276,7 +280,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         command.getSubcommands().values().forEach(Kvctl::prepareHelp);
     }
 
-    private static CommandLine commandLine(String[] args, Kvctl kvctl, HelpWriter help) {
+    private static CommandLine commandLine(String[] args, Kvctl kvctl, StringWriter help) {
         Streams streams = kvctl.streams;
         CommandLine line = model(kvctl, List.of(args));
         line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, CommandList::render);

@@ -57,12 +57,11 @@ final class OptionOrder {
     private static Optional<OptionSpec> option(
             CommandLine command, String name, List<String> words) {
         if (!name.matches("--?[a-z].*")) return Optional.empty();
-        Optional<OptionSpec> own = Optional.ofNullable(command.getCommandSpec().findOption(name));
-        return own.or(
-                () ->
-                        command.getSubcommands().entrySet().stream()
-                                .filter(below -> words.contains(below.getKey()))
-                                .flatMap(below -> option(below.getValue(), name, words).stream())
-                                .findFirst());
+        OptionSpec own = command.getCommandSpec().findOption(name);
+        if (own != null) return Optional.of(own);
+        return command.getSubcommands().entrySet().stream()
+                .filter(below -> words.contains(below.getKey()))
+                .flatMap(below -> option(below.getValue(), name, words).stream())
+                .findFirst();
     }
 }

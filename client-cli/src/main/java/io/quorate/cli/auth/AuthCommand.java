@@ -32,6 +32,7 @@ import java.io.IOException;
             "  kvctl --user root auth status"
         })
 public final class AuthCommand extends CommandGroup {
+
     @Command(
             name = "enable",
             description = "Turns users on, and sets the password of root.",

@@ -76,7 +76,7 @@ abstract class GrantsCommand extends AccountsCommand {
         for (Right right : RIGHTS) {
             if (right.name().equalsIgnoreCase(name)) return right;
         }
-        throw usageError(
-                "'" + name + "' is not one of " + RIGHTS.stream().map(Text::lowerCase).toList());
+        List<String> names = RIGHTS.stream().map(Text::lowerCase).toList();
+        throw usageError("'" + name + "' is not one of " + names);
     }
 }

@@ -37,6 +37,7 @@ import java.util.List;
             "  kvctl --user root user grant-role app orders"
         })
 public final class RoleCommand extends CommandGroup {
+
     @Command(
             name = "add",
             description = "Adds a role without rights.",
@@ -82,11 +83,7 @@ public final class RoleCommand extends CommandGroup {
         @Override
         protected int run(KvClient client, Streams streams) throws IOException {
             Roles.Listing all = client.roles().list();
-            if (wantsJson())
-                return printJson(
-                        json ->
-                                json.header(all.header())
-                                        .objects("roles", all.roles(), role -> fields(json, role)));
+            if (wantsJson()) return printJson(json -> fields(json, all));
             var table = new Table("ROLE", "GRANT");
             for (Roles.Role role : all.roles()) {
                 if (role.grants().isEmpty()) table.row(role.name(), "-");
@@ -94,6 +91,10 @@ public final class RoleCommand extends CommandGroup {
             }
             table.print(streams);
             return ExitCode.DONE;
+        }
+
+        private static void fields(Json json, Roles.Listing all) {
+            json.header(all.header()).objects("roles", all.roles(), role -> fields(json, role));
         }
 
         private static void fields(Json json, Roles.Role role) {

@@ -45,6 +45,7 @@ import java.util.List;
             "  (umask 077; kvctl --user root user create-key app first > app.key)"
         })
 public final class UserCommand extends CommandGroup {
+
     /** A command whose first argument names a user. */
     abstract static class OfUser extends AccountsCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")

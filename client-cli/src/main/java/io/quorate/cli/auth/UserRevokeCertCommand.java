@@ -50,9 +50,8 @@ final class UserRevokeCertCommand extends AccountsCommand {
                     file + " is neither a file nor a fingerprint of 64 hexadecimal digits");
         FileErrors.checkIsNoDirectory(file);
         try (InputStream in = Files.newInputStream(file)) {
-            var first =
-                    (X509Certificate)
-                            CertificateFactory.getInstance("X.509").generateCertificate(in);
+            var factory = CertificateFactory.getInstance("X.509");
+            var first = (X509Certificate) factory.generateCertificate(in);
             if (first.getBasicConstraints() >= 0)
                 throw usageError(
                         file

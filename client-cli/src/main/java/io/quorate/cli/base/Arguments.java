@@ -1,5 +1,7 @@
 package io.quorate.cli.base;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,8 +11,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 
 /**
  * The arguments of the process, byte for byte, whatever the locale. The JVM decodes them by the
@@ -35,27 +36,16 @@ public final class Arguments {
 
     static String[] exact(String[] args, Path commandLine) {
         try {
-            List<byte[]> words = split(Files.readAllBytes(commandLine));
-            if (words.size() < args.length) return args;
-            List<byte[]> last = words.subList(words.size() - args.length, words.size());
-            return last.stream().map(Arguments::string).toArray(String[]::new);
+            // Each word ends with a zero byte, so the last part of the split is no word.
+            String[] parts = Files.readString(commandLine, ISO_8859_1).split("\0", -1);
+            int words = parts.length - 1;
+            if (words < args.length) return args;
+            return Arrays.stream(parts, words - args.length, words)
+                    .map(word -> string(word.getBytes(ISO_8859_1)))
+                    .toArray(String[]::new);
         } catch (IOException notThere) {
             return args;
         }
-    }
-
-    private static List<byte[]> split(byte[] raw) {
-        var words = new ArrayList<byte[]>();
-        var word = new ByteArrayOutputStream();
-        for (byte b : raw) {
-            if (b == 0) {
-                words.add(word.toByteArray());
-                word.reset();
-            } else {
-                word.write(b);
-            }
-        }
-        return words;
     }
 
     /** Decodes UTF-8 without loss: each invalid byte becomes a lone surrogate. */

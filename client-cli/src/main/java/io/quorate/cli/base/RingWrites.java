@@ -187,11 +187,8 @@ public final class RingWrites {
     }
 
     private void put(Bytes key, Value value, KeyContext old) {
-        written(
-                () ->
-                        value.ttl().isZero()
-                                ? store.put(key, value.bytes(), old)
-                                : store.put(key, value.bytes(), old, value.ttl()));
+        if (value.ttl().isZero()) written(() -> store.put(key, value.bytes(), old));
+        else written(() -> store.put(key, value.bytes(), old, value.ttl()));
     }
 
     private void replaceElements(Bytes key, List<Value> elements) {

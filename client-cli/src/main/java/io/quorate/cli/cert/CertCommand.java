@@ -30,6 +30,7 @@ import java.util.stream.Stream;
             "  kvctl --tls-dir certs/root status"
         })
 public final class CertCommand extends CommandGroup {
+
     @Command(
             name = "dev",
             description =

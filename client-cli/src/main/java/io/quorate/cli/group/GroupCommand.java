@@ -38,6 +38,7 @@ import java.util.List;
             "  kvctl group transfer-leader orders n2"
         })
 public final class GroupCommand extends CommandGroup {
+
     /** A subcommand whose first argument names a group. */
     abstract static class OfGroup extends Subcommand {
 
@@ -80,8 +81,11 @@ public final class GroupCommand extends CommandGroup {
         @Override
         protected int run(KvClient client, Streams streams) throws IOException {
             List<GroupView> groups = GroupView.require(client, globals().endpoints());
-            if (wantsJson()) for (GroupView group : groups) printJson(group::fields);
-            else GroupView.print(groups, streams);
+            if (wantsJson()) {
+                for (GroupView group : groups) printJson(group::fields);
+            } else {
+                GroupView.print(groups, streams);
+            }
             return ExitCode.DONE;
         }
     }

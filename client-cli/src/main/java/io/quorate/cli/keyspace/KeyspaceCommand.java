@@ -41,6 +41,7 @@ import java.util.Optional;
             "  kvctl keyspace delete orders"
         })
 public final class KeyspaceCommand extends CommandGroup {
+
     @Command(
             name = "list",
             description = "Prints the names of all keyspaces, one a line.",

@@ -46,6 +46,7 @@ import java.util.Locale;
             "  kvctl lease revoke 17              end the lease now"
         })
 public final class LeaseCommand extends CommandGroup {
+
     /** A command whose argument names a lease. */
     abstract static class OfLease extends KeyspaceScopedCommand {
 

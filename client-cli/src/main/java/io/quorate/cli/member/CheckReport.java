@@ -37,15 +37,14 @@ record CheckReport(CheckResult result, boolean isSafe) {
     }
 
     private void fields(Json json) {
-        json.field("safe", isSafe)
-                .objects(
-                        "keyspaces",
-                        result.impacts(),
-                        impact ->
-                                json.field("name", impact.keyspace())
-                                        .field("group", impact.group())
-                                        .field("safe", impact.safe())
-                                        .field("reason", impact.reason()))
-                .header(result.header());
+        json.field("safe", isSafe).objects("keyspaces", result.impacts(), it -> fields(json, it));
+        json.header(result.header());
+    }
+
+    private static void fields(Json json, Impact impact) {
+        json.field("name", impact.keyspace())
+                .field("group", impact.group())
+                .field("safe", impact.safe())
+                .field("reason", impact.reason());
     }
 }

@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
             "  kvctl member update n1=10.1.0.1:7201"
         })
 public final class MemberCommand extends CommandGroup {
+
     @Command(
             name = "add",
             description = "Adds members. They vote once they have caught up.",

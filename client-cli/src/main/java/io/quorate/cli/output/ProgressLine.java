@@ -11,23 +11,17 @@ public final class ProgressLine implements AutoCloseable {
     private static final long PERIOD_MILLIS = 500;
 
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Streams streams;
-    private final String label;
-    private final LongSupplier soFar;
 
-    private ProgressLine(Streams streams, String label, LongSupplier soFar) {
-        this.streams = streams;
-        this.label = label;
-        this.soFar = soFar;
-    }
+    private ProgressLine() {}
 
     public static ProgressLine show(Streams streams, String label, LongSupplier soFar) {
-        var progress = new ProgressLine(streams, label, soFar);
-        if (streams.errIsTerminal()) Thread.ofVirtual().start(progress::run);
+        var progress = new ProgressLine();
+        if (streams.errIsTerminal())
+            Thread.ofVirtual().start(() -> progress.run(streams, label, soFar));
         return progress;
     }
 
-    private void run() {
+    private void run(Streams streams, String label, LongSupplier soFar) {
         long before = 0;
         try {
             while (!closed.await(PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {

@@ -75,15 +75,15 @@ public final class QuorumFormatter {
                 .field("leaving", ring.leaving())
                 .field("conflicts", ring.conflicts());
         if (!ring.awaited().isEmpty()) json.field("awaited", ring.awaited());
-        ring.target()
-                .ifPresent(
-                        target ->
-                                json.object("target")
-                                        .field("copies", target.copies())
-                                        .field("r", target.r())
-                                        .field("w", target.w())
-                                        .field("replicas", target.replicas())
-                                        .end());
+        if (ring.target().isPresent()) {
+            var target = ring.target().get();
+            json.object("target")
+                    .field("copies", target.copies())
+                    .field("r", target.r())
+                    .field("w", target.w())
+                    .field("replicas", target.replicas())
+                    .end();
+        }
         json.end();
     }
 

@@ -32,6 +32,7 @@ import java.util.Optional;
             "  kvctl standby promote west"
         })
 public final class StandbyCommand extends CommandGroup {
+
     @Command(
             name = "switchover",
             description =

@@ -14,7 +14,6 @@ import io.quorate.client.core.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Whether a cluster serves its clients, and what is wrong with its members.
@@ -84,11 +83,11 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
         Optional<MemberStatus> own = cluster.statusOf(id);
         if (own.isEmpty()) return List.of(id + whyNoStatus(id, cluster));
         long lag = confirmed - own.get().header().revision();
-        return Stream.concat(
-                        problem(own.get().role(), own.get().leader(), lag).stream(),
-                        own.get().problems().stream().map(what -> " " + what))
-                .map(what -> id + what)
-                .toList();
+        List<String> problems = new ArrayList<>();
+        problem(own.get().role(), own.get().leader(), lag)
+                .ifPresent(what -> problems.add(id + what));
+        own.get().problems().forEach(what -> problems.add(id + " " + what));
+        return problems;
     }
 
     /**

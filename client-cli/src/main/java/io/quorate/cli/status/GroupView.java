@@ -86,17 +86,10 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
     /** A table for rows of groups, with more columns at its end. */
     static Table table(String... more) {
-        return new Table(
-                joined(
-                        more,
-                        "GROUP",
-                        "KEYSPACE",
-                        "ENGINE",
-                        "LEADER",
-                        "TERM",
-                        "REVISION",
-                        "LAG",
-                        "STORE"));
+        String[] titles = {
+            "GROUP", "KEYSPACE", "ENGINE", "LEADER", "TERM", "REVISION", "LAG", "STORE"
+        };
+        return new Table(joined(more, titles));
     }
 
     public static void print(List<GroupView> groups, Streams streams) throws Streams.BrokenStream {

@@ -69,12 +69,8 @@ public record MemberStatuses(List<Row> rows) {
      *     reported as down
      */
     public static MemberStatuses fetch(KvClient client, List<String> endpoints) {
-        var first =
-                new MemberStatuses(
-                        all(
-                                endpoints.stream()
-                                        .distinct()
-                                        .map(at -> requestStatus(client, "", at))));
+        Stream<String> addresses = endpoints.stream().distinct();
+        var first = new MemberStatuses(all(addresses.map(at -> requestStatus(client, "", at))));
         if (!first.anyResponded()) first.checkIsNotDenied();
         List<Row> others =
                 all(first.missingMembers().stream().map(peer -> requestStatus(client, peer)));
@@ -123,9 +119,10 @@ public record MemberStatuses(List<Row> rows) {
     private static Row row(
             String id, String address, MemberStatus status, Throwable failed, long begun) {
         long nanos = System.nanoTime() - begun;
-        if (failed == null)
-            return new Row(
-                    status.header().node(), address, Optional.of(status), Optional.empty(), nanos);
+        if (failed == null) {
+            String node = status.header().node();
+            return new Row(node, address, Optional.of(status), Optional.empty(), nanos);
+        }
         Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
         if (!(cause instanceof KvException why)) throw new CompletionException(cause);
         return new Row(id, address, Optional.empty(), Optional.of(why), nanos);

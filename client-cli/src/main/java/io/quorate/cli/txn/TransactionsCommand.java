@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
         subcommands = TransactionsCommand.ListAll.class,
         footer = {"", "'kvctl txn' runs them.", "", "Examples:", "  kvctl transactions list"})
 public final class TransactionsCommand extends CommandGroup {
+
     @Command(
             name = "list",
             description = "Shows the transactions that are not complete, and what they wait for.",
