@@ -66,9 +66,7 @@ final class CommandErrors {
         };
     }
 
-    /**
-     * Standard output failed. Says nothing if the reader has closed the pipe, as {@code head} does.
-     */
+    /** Reports a failure of standard output, unless its reader has merely closed the pipe. */
     static int report(Streams streams, Streams.BrokenStream broken) {
         if (!broken.readerIsGone()) {
             streams.error(

@@ -49,10 +49,7 @@ final class CommandList {
         return new Section(heading, List.of(commands));
     }
 
-    /**
-     * Renders the subcommands that were added to picocli. If the command line names any, only those
-     * were added.
-     */
+    /** Renders the list of commands for the help. Skips commands that are not in the model. */
     static String render(Help help) {
         var text = new StringBuilder();
         for (Section section : SECTIONS) {

@@ -127,7 +127,7 @@ import java.util.stream.Stream;
         })
 public final class Kvctl extends CommandContext implements Callable<Integer> {
 
-    /** What kvctl runs if somebody types only its name. */
+    /** The arguments that kvctl assumes if it is started on a terminal without any. */
     private static final String[] SHELL = {"shell"};
 
     @Spec private CommandSpec spec;
@@ -189,7 +189,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         return code;
     }
 
-    /** 'help put' means 'put --help'. */
+    /** Rewrites {@code kvctl help put} as {@code kvctl put --help}. */
     private static String[] withHelpOption(String[] args) {
         if (args.length == 0 || !args[0].equals("help")) return args;
         return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);

@@ -39,7 +39,7 @@ final class PlaygroundCommand extends KvctlCommand {
     /** The system property in which the launcher passes the distribution's directory. */
     private static final String HOME_PROPERTY = "quorate.home";
 
-    /** How long to wait for the script to stop. It kills nodes that take over 15 seconds. */
+    /** The wait for the script after Ctrl-C. The script kills a node that needs over 15 seconds. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     @Unmatched private List<String> arguments;

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The TCP proxy between the nodes of {@code playground.sh --relay}, which lets it partition them
- * without root. The link between n1 and n3 is cut while a directory has the file {@code 1-3}.
+ * The TCP proxy between the nodes of {@code playground.sh --relay}, which allows network partitions
+ * without root. The link between n1 and n3 is cut while a control directory has the file {@code
+ * 1-3}.
  *
  * <p>The arguments are that directory and the nodes' peer ports. The relay listens on each port of
  * 127.0.0.1, and forwards to the same port of 127.0.0.2. It carries no UDP, so the members probe
@@ -22,10 +23,12 @@ import java.util.regex.Pattern;
  */
 final class PlaygroundRelay {
 
-    /** The fields {@code from} and {@code to} of the {@code Hello} that opens a link. */
+    /**
+     * Matches the node ids in the encoded {@code Hello} message that opens a link between nodes.
+     */
     private static final Pattern HELLO = Pattern.compile("\\x1a\\x02n(\\d)\\x22\\x02n(\\d)");
 
-    /** How many bytes to search for the hello. A connection without one is never cut. */
+    /** How many bytes to search for the {@code Hello}. A connection without it is never cut. */
     private static final int OPENING_BYTES_MAX = 4096;
 
     private static final int BUFFER_BYTES = 64 * 1024;

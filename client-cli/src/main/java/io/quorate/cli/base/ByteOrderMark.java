@@ -3,7 +3,7 @@ package io.quorate.cli.base;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Handles the byte order mark of text that editors save. */
+/** Strips the byte order mark that some editors put at the start of a text file. */
 public final class ByteOrderMark {
 
     private static final byte[] MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
@@ -14,7 +14,7 @@ public final class ByteOrderMark {
      * Drops the byte order mark that Windows' Notepad writes before UTF-8.
      *
      * @param text the text, or at least its first line
-     * @throws IOException if it is UTF-16
+     * @throws IOException if the text is UTF-16
      */
     public static byte[] strip(byte[] text) throws IOException {
         return strip("standard input", text);

@@ -40,8 +40,7 @@ public interface Clients {
      * A client for one command.
      *
      * @param streams where to ask for a password
-     * @throws IllegalArgumentException if an endpoint is no address, or a file or the login is
-     *     wrong
+     * @throws IllegalArgumentException if an endpoint, a file or the login is invalid
      */
     KvClient open(Settings settings, RequestOptions options, Streams streams);
 
@@ -51,7 +50,7 @@ public interface Clients {
     /** Aborts the client's command, and so its calls. May be called from any thread. */
     void abort(KvClient client);
 
-    /** Each command has a client of its own, because the process runs one command. */
+    /** Opens a new client for each command, for a process that runs only one command. */
     final class PerCommand implements Clients {
 
         @Override
@@ -74,8 +73,8 @@ public interface Clients {
     final class Pooled implements Clients, AutoCloseable {
 
         /**
-         * The most open clients. When it is exceeded, all are closed. That is rare, as most
-         * commands use the same endpoints and so share a client.
+         * The limit on pooled clients; one more closes them all. That is rare, because most
+         * commands in a shell have the same settings and share a client.
          */
         private static final int OPEN_MAX = 8;
 

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The file that gives names to clusters. A line {@code [NAME]} begins a context, and lines {@code
- * SETTING = VALUE} follow. An invalid line is an error: skipping it could send a write to the wrong
- * place.
+ * The contexts file, which stores each cluster's connection settings under a name. A line {@code
+ * [NAME]} begins a context, and lines {@code SETTING = VALUE} follow. An invalid line is an error:
+ * skipping it could send a write to the wrong place.
  */
 final class ContextFile {
 
@@ -57,7 +57,7 @@ final class ContextFile {
     }
 
     /**
-     * Reads the context of a name or, without a name, the default context if there is one.
+     * Reads the named context. Without a name, reads the default context if the file has one.
      *
      * @throws IllegalArgumentException if the file is wrong, or does not have the name
      */

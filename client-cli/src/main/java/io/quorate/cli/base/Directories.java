@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** Makes the names of files durable. */
+/** Fsyncs directories, so that a new or renamed file survives a power cut. */
 public final class Directories {
 
     private Directories() {}

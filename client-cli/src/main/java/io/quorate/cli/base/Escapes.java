@@ -2,7 +2,7 @@ package io.quorate.cli.base;
 
 import java.util.HexFormat;
 
-/** The characters after a backslash in quoted text: a quote, a backslash, n, r, t or xNN. */
+/** Decodes backslash escapes in quoted text: of a quote, a backslash, n, r, t and xNN. */
 public final class Escapes {
 
     /** Thrown for an invalid escape sequence. */

@@ -32,8 +32,8 @@ public final class Interruption {
     }
 
     /**
-     * @param readerGone blocks until the output pipe is closed; returns false if that cannot be
-     *     detected
+     * Creates a handler that can watch for a closed output pipe. {@code readerGone} blocks until
+     * the pipe is closed, or returns false if the system cannot detect that.
      */
     public Interruption(BooleanSupplier readerGone) {
         this.readerGone = readerGone;

@@ -17,7 +17,7 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
         return isGiven("--keyspace");
     }
 
-    /** The client for the keyspace's group. An unknown keyspace fails instead of using group 1. */
+    /** A client for the group of {@code --keyspace}, if given. Fails if the keyspace is unknown. */
     public final KvClient inGroup(KvClient client) {
         return namesKeyspace() ? client.inGroup(client.groups().of(globals().keyspace())) : client;
     }

@@ -33,17 +33,15 @@ import java.util.function.Supplier;
  */
 public final class RingWrites {
 
-    /** How many keys a caller should gather for one call. */
+    /** The most keys that a caller should pass in one batch. */
     public static final int KEYS_MAX = 2_048;
 
-    /** How many bytes of keys and values a caller should gather for one call. */
+    /** The most bytes of keys and values that a caller should pass in one batch. */
     public static final int BYTES_MAX = 4 << 20;
 
     private static final int ATTEMPTS_MAX = 3;
 
-    /**
-     * @param ttl zero for none
-     */
+    /** A value to store, with its time to live. Zero means that the value never expires. */
     public record Value(Bytes bytes, Duration ttl) {}
 
     private final Kv store;
@@ -54,9 +52,7 @@ public final class RingWrites {
     private final AtomicReference<KvException> failure = new AtomicReference<>();
     private volatile boolean mayHaveWritten;
 
-    /**
-     * @param store the client, or a session of it
-     */
+    /** The writes go through {@code store}, which is the client or one of its sessions. */
     public RingWrites(Kv store, KvClient client, Ring ring) {
         QuorumOptions all = QuorumOptions.DEFAULT.withR(ring.replicas().size());
         this.allReplicas = client.with(client.options().withQuorum(all));
@@ -64,7 +60,7 @@ public final class RingWrites {
         this.type = ring.conflict();
     }
 
-    /** Whether a key of such a keyspace can have several values. */
+    /** Whether a key in this quorum keyspace can have several values: siblings or set elements. */
     public static boolean takesSeveralValues(Ring ring) {
         return ring.conflict() == QuorumSettings.Conflict.SIBLINGS
                 || ring.conflict() == QuorumSettings.Conflict.SET;
@@ -93,7 +89,7 @@ public final class RingWrites {
      * Sets keys to exactly these values. Only keyspaces of siblings and sets allow several values,
      * and a counter's value must be a number.
      *
-     * @throws KvException after which any of the keys may be stored
+     * @throws KvException on failure; any of the keys may be stored all the same
      */
     public void replace(Map<Bytes, List<Value>> keys) {
         forEach(keys.keySet(), key -> replace(key, keys.get(key)));
@@ -102,7 +98,7 @@ public final class RingWrites {
     /**
      * Adds elements to sets.
      *
-     * @throws KvException after which any of them may be stored
+     * @throws KvException on failure; any of the elements may be stored all the same
      */
     public void add(Map<Bytes, List<Value>> keys) {
         forEach(keys.keySet(), key -> addElements(key, keys.get(key)));
@@ -111,7 +107,7 @@ public final class RingWrites {
     /**
      * Deletes the values that the keys have now.
      *
-     * @throws KvException after which any of the keys may be deleted
+     * @throws KvException on failure; any of the keys may be deleted all the same
      */
     public void delete(Collection<Bytes> keys) {
         forEach(keys, key -> written(() -> store.delete(key)).deleted());
@@ -145,8 +141,8 @@ public final class RingWrites {
     }
 
     /**
-     * Retries a throttled call as long as other calls succeed: they all share the user's rate
-     * limit, so its turn will come.
+     * Retries a throttled call as long as other calls succeed. All calls share the user's rate
+     * limit, so this call has only lost the race for it.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

@@ -13,13 +13,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The options that all commands inherit. Each command uses some of them and refuses the others:
- * ignoring the revision in 'delete --revision 2 k' would delete the current value.
+ * The options that all commands inherit. A command refuses those that it does not use: if 'delete
+ * --revision 2 k' ignored the revision, it would delete the current value.
  *
- * <p>Environment variables and options before 'shell' are defaults for all commands that use them.
- * The options that name the cluster and the user, and {@code --timeout}, are allowed everywhere,
- * and {@code -o} before the command's name, because scripts add them to every command and they
- * mislead nobody.
+ * <p>Never refused are environment variables, options before 'shell', the options that name the
+ * cluster and the user, {@code --timeout}, and {@code -o} before the command's name. Scripts set
+ * these for all their commands, and ignoring them does no harm.
  */
 public enum SharedOption {
     // Every request uses the options from ENDPOINTS to OUTPUT.
@@ -50,7 +49,7 @@ public enum SharedOption {
     /**
      * Refuses a command line with an option that its command does not use.
      *
-     * @throws ParameterException if there is one
+     * @throws ParameterException if the command line has such an option
      */
     public static void check(ParseResult whole) {
         Set<String> given = new TreeSet<>();

@@ -3,10 +3,7 @@ package io.quorate.cli.base;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Names the temporary file of an atomic write, which is then renamed. No other process writes to
- * it.
- */
+/** Names the temporary file that an atomic write fills and then renames to its target. */
 public final class TempFileName {
 
     private static final AtomicLong LAST = new AtomicLong();

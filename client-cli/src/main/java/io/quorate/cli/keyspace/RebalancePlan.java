@@ -30,7 +30,8 @@ final class RebalancePlan {
     }
 
     /**
-     * @param rings keyspaces whose replicas are all voters
+     * Plans the moves for quorum keyspaces whose replicas are all voters.
+     *
      * @param zones the zone of each voter
      */
     static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {

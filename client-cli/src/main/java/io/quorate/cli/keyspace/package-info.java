@@ -1,6 +1,6 @@
 /**
- * {@code kvctl keyspace}: creates, shows, alters, recovers and deletes keyspaces. This package must
- * not know other commands.
+ * {@code kvctl keyspace}: creates, shows, alters, recovers and deletes keyspaces. Of other commands
+ * it knows only {@code cli.status}.
  *
  * <p>Start reading at {@code KeyspaceCommand}.
  */

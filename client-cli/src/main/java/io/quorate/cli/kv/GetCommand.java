@@ -146,7 +146,7 @@ public final class GetCommand extends KvCommand {
         return keys.size() > 1;
     }
 
-    /** Reads a key in the state that an earlier read has shown. Revision 0 has no keys. */
+    /** Reads a key at the revision of an earlier read. At revision 0 no key exists. */
     private GetResult asOf(Header earlier, Bytes key) {
         if (earlier.revision() == 0) return new GetResult(earlier, Optional.empty());
         var then = client().options().withConsistency(Consistency.atRevision(earlier.revision()));

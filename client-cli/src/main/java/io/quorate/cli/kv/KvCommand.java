@@ -49,7 +49,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * The keyspace's replica set, if a request was refused because it is a quorum keyspace.
+     * Finds the ring (replicas and settings) of a quorum keyspace, after it has refused a request
+     * that only consensus keyspaces support.
      *
      * @throws KvException the refusal itself, if it has another cause
      */

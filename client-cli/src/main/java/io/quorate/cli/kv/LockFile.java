@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Lets one process at a time read a file and replace it. The process locks a second file beside it,
- * because a lock on a file that is replaced stops nobody. When done, it unlinks the lock file and
+ * because the replaced file would be a new, unlocked one. When done, it unlinks the lock file and
  * writes a mark into it: a process that had already opened the lock file sees the mark and tries
  * again. A lock file that a killed process leaves behind does not count as a lock.
  */

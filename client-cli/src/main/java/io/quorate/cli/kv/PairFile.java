@@ -17,9 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/**
- * Keys and values as 'kvctl range' prints them: a pair a line, a tab between, and {@link Escapes}.
- */
+/** The input of 'put --file': on each line a key, a tab and a value, with {@link Escapes}. */
 final class PairFile {
 
     /** The largest file. It is held in memory, to check all lines before the first is stored. */
@@ -35,8 +33,8 @@ final class PairFile {
     /**
      * Reads and checks all pairs.
      *
-     * @param name of the input, for messages
-     * @throws IllegalArgumentException if a line is no pair, or if there is too much
+     * @param name the input's name, for error messages
+     * @throws IllegalArgumentException if a line is invalid, or the input is too large
      */
     static PairFile read(String name, InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -48,7 +46,7 @@ final class PairFile {
         return file;
     }
 
-    /** Passes on each key with its value, in the order of the lines. */
+    /** Calls the consumer with each key and its value, in the order of the lines. */
     void forEach(BiConsumer<Bytes, Bytes> pairs) {
         Iterator<String> lines = text.lines().iterator();
         for (int number = 1; lines.hasNext(); number++) {

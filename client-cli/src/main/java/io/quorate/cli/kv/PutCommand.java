@@ -276,7 +276,7 @@ public final class PutCommand extends WriteCommand {
         throw usageError(what + " is not a whole number of 64 bits; nothing was stored");
     }
 
-    /** A value of the command line, or standard input for '-'. */
+    /** The bytes of a value argument, or of standard input if the argument is '-'. */
     static Bytes value(String given, Streams streams) throws IOException {
         if (!given.equals("-")) return bytes(given);
         try {

@@ -8,7 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 
 import java.util.Optional;
 
-/** Names the values that a write in a quorum keyspace replaces. */
+/** The option {@code --seen}: the causal context of the values that a quorum write replaces. */
 final class SeenOption {
 
     @Option(

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Saves a session token in a file from one command to the next. */
 final class SessionFile {
 
-    /** The largest session file. No token is longer. */
+    /** The size limit of a session file, which every valid token fits. */
     private static final int BYTES_MAX = 128 << 10;
 
     @Option(

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 import java.util.Optional;
 
-/** The options of a write in a quorum keyspace that reads first. */
+/** The quorum options of a read-modify-write, such as {@code incr}, in a quorum keyspace. */
 final class UpdateQuorumOptions {
 
     @Option(

@@ -133,7 +133,7 @@ final class ChildProcess {
         return alive;
     }
 
-    /** Whether a process runs and is no zombie. A zombie is still listed, but has no command. */
+    /** Whether a process runs and is not a zombie. A zombie is still listed, but has no command. */
     private static boolean isRunning(ProcessHandle process) {
         return process.isAlive() && process.info().command().isPresent();
     }

@@ -101,7 +101,7 @@ final class LockRunner {
         return process.exitValue();
     }
 
-    /** Handles the command's exit. If kvctl was paused, the lock may have been lost before it. */
+    /** Handles the command's exit. If kvctl was paused, the lock may have expired meanwhile. */
     private int ended(ChildProcess child, int code, Duration grace) {
         if (!isHeld.getAsBoolean()) {
             int lostCode = reportLost(" The command had ended with exit code " + code + ".");

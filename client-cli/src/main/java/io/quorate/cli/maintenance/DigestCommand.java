@@ -72,7 +72,7 @@ public final class DigestCommand extends KeyspaceScopedCommand {
                     .toList();
         } catch (KvException why) {
             if (why.reason() != Reason.UNSUPPORTED) throw why;
-            return List.of(client); // a release without groups
+            return List.of(client); // The cluster runs a release that has no groups.
         }
     }
 

@@ -12,14 +12,14 @@ public final class FileErrors {
 
     private FileErrors() {}
 
-    /** The file and the reason, without a full stop. */
+    /** The name of the file and why the operation failed, without a full stop. */
     public static String message(IOException failed) {
         return failed instanceof FileSystemException at
                 ? at.getFile() + ": " + reason(at)
                 : reason(failed);
     }
 
-    /** The reason alone. */
+    /** Why a file operation failed, without the name of the file. */
     public static String reason(Exception failed) {
         return switch (failed) {
             case NoSuchFileException _ -> "there is no such directory";

@@ -39,7 +39,7 @@ public final class Table {
         rows.add(new Row(tone, List.of(cells)));
     }
 
-    /** Leaves the last column out. No row may span it. */
+    /** Removes the last column. Every row must have a cell in that column. */
     public void dropLastColumn() {
         rows.replaceAll(row -> new Row(row.tone(), row.cells().subList(0, row.cells().size() - 1)));
     }

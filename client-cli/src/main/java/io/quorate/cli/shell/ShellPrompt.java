@@ -37,7 +37,7 @@ final class ShellPrompt implements Shell.Lines {
         no_values,
         none;
 
-        /** As it is written on a command line. */
+        /** The name as the option {@code --history} spells it. */
         @Override
         public String toString() {
             return name().replace('_', '-');
@@ -50,7 +50,7 @@ final class ShellPrompt implements Shell.Lines {
 
     /**
      * @param commands the commands that completion offers
-     * @param file where the history is saved; empty: nowhere
+     * @param file the history file; if empty, the history is not saved
      */
     ShellPrompt(Terminal terminal, CommandSpec commands, History history, Optional<Path> file) {
         this.commands = commands;

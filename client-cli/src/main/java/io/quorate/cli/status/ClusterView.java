@@ -28,8 +28,8 @@ public record ClusterView(MemberStatus best) {
     }
 
     /**
-     * An address for each member, including those that are down. For a member that answers only
-     * through an endpoint, it is that endpoint.
+     * An address for each member, including those that are down. If a member is up but its own
+     * address is unreachable from here, the result has an endpoint that answered instead.
      *
      * @throws KvException if no member answers
      */

@@ -7,6 +7,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.client.GroupList;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
 
 import java.util.ArrayList;
 import java.util.Collections;

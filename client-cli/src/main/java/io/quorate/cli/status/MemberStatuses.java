@@ -65,8 +65,8 @@ public record MemberStatuses(List<Row> rows) {
     /**
      * Asks every endpoint, and every member that those list.
      *
-     * @throws KvException if no member gives a status and one denies access, so that it is not
-     *     reported as down
+     * @throws KvException if no endpoint gives a status and at least one denies access, which must
+     *     not look like a cluster that is down
      */
     public static MemberStatuses fetch(KvClient client, List<String> endpoints) {
         Stream<String> addresses = endpoints.stream().distinct();
@@ -128,7 +128,7 @@ public record MemberStatuses(List<Row> rows) {
         return new Row(id, address, Optional.empty(), Optional.of(why), nanos);
     }
 
-    /** The members that have an address and no row, each once. */
+    /** The members that other members list with a client address, and that were not asked yet. */
     private Collection<Peer> missingMembers() {
         Map<String, Peer> named = new LinkedHashMap<>();
         for (MemberStatus status : statuses()) {

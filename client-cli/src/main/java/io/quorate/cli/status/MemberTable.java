@@ -45,7 +45,9 @@ final class MemberTable {
                 .column("LAG", (_, status) -> cluster.lag(status));
     }
 
-    /** Adds the address, which every table needs. */
+    /**
+     * Adds the address column. It is required, because the row of a member that is down fills it.
+     */
     MemberTable address() {
         return column(ADDRESS, (row, _) -> row.address());
     }

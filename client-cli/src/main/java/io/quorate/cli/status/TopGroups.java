@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The groups in {@code kvctl top}, which shows none if there is only group 1.
+ * The table of groups in {@code kvctl top}. It is left out if there is only group 1.
  *
  * @param rates entries per second by group number, for the groups that the previous refresh had too
  */
@@ -20,7 +20,7 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     /** The most groups to show: what fits on a small terminal, below the members. */
     private static final int ROWS_MAX = 12;
 
-    /** The next refresh, with the rates since this one. */
+    /** The groups at the next refresh, with their rates since this refresh. */
     TopGroups next(List<GroupView> later, double seconds) {
         return new TopGroups(later, TopView.rates(applied(groups), applied(later), seconds));
     }
