@@ -5,11 +5,9 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /** Encodes accounts and their changes for rows and commands. The encoding is canonical. */
 public final class AccountCodec {
@@ -32,9 +30,6 @@ public final class AccountCodec {
     private static final int ADD_SIGNING_KEY = 16;
     private static final int ENABLE_OPENLY = 17;
 
-    /** No limit on the size of a decoded list: the member that wrote it has checked that. */
-    private static final int ANY_SIZE = Integer.MAX_VALUE;
-
     private AccountCodec() {}
 
     public static Bytes encode(Accounts accounts) {
@@ -43,31 +38,23 @@ public final class AccountCodec {
                 .unsignedByte(accounts.isEnabled() ? 1 : 0)
                 .varint(accounts.lastUser());
         to.list(accounts.users().values(), user -> write(to, user));
-        to.list(
-                accounts.roles().entrySet(),
-                role -> write(to.text(role.getKey()), role.getValue()));
+        to.map(accounts.roles(), (name, grants) -> write(to.text(name), grants));
         to.list(accounts.revokedCertificates(), to::text);
         return to.list(accounts.signingKeys(), to::sized).done();
     }
 
     public static Accounts decode(Bytes row) {
         var from = new RowReader(row, "the accounts");
-        var accounts =
-                new Accounts(
-                        from.varint(),
-                        from.unsignedByte() == 1,
-                        from.varint(),
-                        map(
-                                from,
-                                () -> {
-                                    User user = user(from);
-                                    return Map.entry(user.number(), user);
-                                }),
-                        map(from, () -> Map.entry(from.text(), grants(from))),
-                        new TreeSet<>(from.list(ANY_SIZE, from::text)),
-                        from.list(ANY_SIZE, () -> copy(from)));
+        long version = from.varint();
+        boolean isEnabled = from.unsignedByte() == 1;
+        long lastUser = from.varint();
+        var users = new TreeMap<Long, User>();
+        for (User user : from.list(() -> user(from))) users.put(user.number(), user);
+        SortedMap<String, List<Grant>> roles = from.map(from::text, () -> grants(from));
+        var revoked = new TreeSet<>(from.list(from::text));
+        List<Bytes> signingKeys = from.list(() -> copy(from));
         from.end();
-        return accounts;
+        return new Accounts(version, isEnabled, lastUser, users, roles, revoked, signingKeys);
     }
 
     private static void write(RowWriter to, User user) {
@@ -75,7 +62,7 @@ public final class AccountCodec {
                 .text(user.name())
                 .varint(user.generation())
                 .text(user.passwordHash());
-        to.list(user.apiKeys().entrySet(), key -> to.text(key.getKey()).sized(key.getValue()));
+        to.map(user.apiKeys(), (name, sha256) -> to.text(name).sized(sha256));
         to.list(user.roles(), to::text);
     }
 
@@ -85,36 +72,23 @@ public final class AccountCodec {
                 from.text(),
                 from.varint(),
                 from.text(),
-                map(from, () -> Map.entry(from.text(), copy(from))),
-                new TreeSet<>(from.list(ANY_SIZE, from::text)));
+                from.map(from::text, () -> copy(from)),
+                new TreeSet<>(from.list(from::text)));
     }
 
     private static void write(RowWriter to, List<Grant> grants) {
-        to.list(
-                grants,
-                grant ->
-                        to.choice(grant.right())
-                                .varint(grant.keyspace())
-                                .sized(grant.start())
-                                .sized(grant.endOrEmpty()));
+        to.list(grants, grant -> write(to, grant));
+    }
+
+    private static void write(RowWriter to, Grant grant) {
+        to.choice(grant.right()).varint(grant.keyspace());
+        to.sized(grant.start()).sized(grant.endOrEmpty());
     }
 
     private static List<Grant> grants(RowReader from) {
+        Right[] rights = Right.values();
         return from.list(
-                ANY_SIZE,
-                () ->
-                        new Grant(
-                                from.choice(Right.values()),
-                                from.intVarint(),
-                                copy(from),
-                                copy(from)));
-    }
-
-    private static <K extends Comparable<K>, V> SortedMap<K, V> map(
-            RowReader from, Supplier<Map.Entry<K, V>> entry) {
-        var map = new TreeMap<K, V>();
-        from.list(ANY_SIZE, entry).forEach(each -> map.put(each.getKey(), each.getValue()));
-        return map;
+                () -> new Grant(from.choice(rights), from.intVarint(), copy(from), copy(from)));
     }
 
     /** Copies the bytes, so that the long-lived accounts do not retain a whole log batch. */
@@ -161,8 +135,7 @@ public final class AccountCodec {
             case ENABLE_OPENLY -> new AccountChange.EnableOpenly();
             case DISABLE -> new AccountChange.Disable();
             case ADD_USER ->
-                    new AccountChange.AddUser(
-                            from.text(), from.text(), from.list(ANY_SIZE, from::text));
+                    new AccountChange.AddUser(from.text(), from.text(), from.list(from::text));
             case DELETE_USER -> new AccountChange.DeleteUser(from.text());
             case SET_PASSWORD -> new AccountChange.SetPassword(from.text(), from.text());
             case SIGN_OUT -> new AccountChange.SignOut(from.text());

@@ -1,5 +1,8 @@
 package io.quorate.core.access;
 
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
 /**
  * The user on whose behalf a request is made.
  *
@@ -14,5 +17,13 @@ public record Caller(long user, long generation) {
 
     public boolean isAnonymous() {
         return user == ANONYMOUS.user;
+    }
+
+    public RowWriter write(RowWriter to) {
+        return to.varint(user).varint(generation);
+    }
+
+    public static Caller read(RowReader from) {
+        return new Caller(from.varint(), from.varint());
     }
 }

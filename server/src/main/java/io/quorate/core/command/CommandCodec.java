@@ -101,61 +101,51 @@ public final class CommandCodec {
         switch (command) {
             case Command.Change change -> OperationCodec.write(to, change);
             case Command.Fenced fenced -> OperationCodec.write(to, fenced);
-            case Command.MultiTxn txn ->
-                    TxnCodec.write(head(to, TxnCodec.MULTI_TXN, NO_FLAGS), txn);
-            case Command.TxnStep step ->
-                    TxnCodec.write(head(to, TxnCodec.kind(step), NO_FLAGS), step);
-            case Command.BulkDelete(Keys.Range keys) ->
-                    KeysCodec.write(head(to, BULK_DELETE, NO_FLAGS), keys);
-            case Command.Clock clock -> head(to, CLOCK, NO_FLAGS).varint(clock.nanos());
+            case Command.MultiTxn txn -> TxnCodec.write(head(to, TxnCodec.MULTI_TXN), txn);
+            case Command.TxnStep step -> TxnCodec.write(head(to, TxnCodec.kind(step)), step);
+            case Command.BulkDelete(Keys.Range keys) -> keys.write(head(to, BULK_DELETE));
+            case Command.Clock clock -> head(to, CLOCK).varint(clock.nanos());
             case Command.RegisterClient register ->
                     head(to, REGISTER_CLIENT, flags(register.order())).varint(register.ttlNanos());
-            case Command.KeepAliveClient keep ->
-                    head(to, KEEP_ALIVE_CLIENT, NO_FLAGS).varint(keep.client());
+            case Command.KeepAliveClient keep -> head(to, KEEP_ALIVE_CLIENT).varint(keep.client());
             case Command.UnregisterClient forget ->
-                    head(to, UNREGISTER_CLIENT, NO_FLAGS).varint(forget.client());
+                    head(to, UNREGISTER_CLIENT).varint(forget.client());
             case Command.GrantLease grant ->
-                    head(to, GRANT_LEASE, NO_FLAGS).varint(grant.lease()).varint(grant.ttlNanos());
-            case Command.KeepAliveLease keep ->
-                    head(to, KEEP_ALIVE_LEASE, NO_FLAGS).varint(keep.lease());
+                    head(to, GRANT_LEASE).varint(grant.lease()).varint(grant.ttlNanos());
+            case Command.KeepAliveLease keep -> head(to, KEEP_ALIVE_LEASE).varint(keep.lease());
             case Command.LeaseTimeToLive query ->
-                    head(to, LEASE_TIME_TO_LIVE, NO_FLAGS).varint(query.lease());
-            case Command.RevokeLease revoke ->
-                    head(to, REVOKE_LEASE, NO_FLAGS).varint(revoke.lease());
-            case Command.Compact compact -> head(to, COMPACT, NO_FLAGS).varint(compact.revision());
+                    head(to, LEASE_TIME_TO_LIVE).varint(query.lease());
+            case Command.RevokeLease revoke -> head(to, REVOKE_LEASE).varint(revoke.lease());
+            case Command.Compact compact -> head(to, COMPACT).varint(compact.revision());
             case Command.CompactOlder older ->
                     head(to, COMPACT, BY_AGE).varint(older.retentionNanos());
-            case Command.SkipRevisions(long revision) ->
-                    head(to, SKIP_REVISIONS, NO_FLAGS).varint(revision);
+            case Command.SkipRevisions(long revision) -> head(to, SKIP_REVISIONS).varint(revision);
             case Command.CompareDigests compare ->
-                    compare.reports().write(head(to, COMPARE_DIGESTS, NO_FLAGS));
-            case Command.KeepState(NodeId member) ->
-                    head(to, KEEP_STATE, NO_FLAGS).sized(Bytes.utf8(member.name()));
-            case Command.CreateKeyspace create ->
-                    write(head(to, CREATE_KEYSPACE, NO_FLAGS), create);
+                    compare.reports().write(head(to, COMPARE_DIGESTS));
+            case Command.KeepState(NodeId member) -> head(to, KEEP_STATE).text(member.name());
+            case Command.CreateKeyspace create -> write(head(to, CREATE_KEYSPACE), create);
             case Command.CreateRoutedKeyspace create -> {
-                write(head(to, CREATE_ROUTED_KEYSPACE, NO_FLAGS), create.keyspace());
-                RouteCodec.write(to, create.route());
+                write(head(to, CREATE_ROUTED_KEYSPACE), create.keyspace());
+                create.route().write(to);
             }
             case Command.ChangeRing(GroupId ring, RingChange change) ->
-                    RingCodec.write(head(to, CHANGE_RING, NO_FLAGS).varint(ring.value()), change);
-            case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES, NO_FLAGS));
-            case Command.SetSites(Sites sites) -> sites.write(head(to, SET_SITES, NO_FLAGS));
+                    RingCodec.write(head(to, CHANGE_RING).varint(ring.value()), change);
+            case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES));
+            case Command.SetSites(Sites sites) -> sites.write(head(to, SET_SITES));
             case Command.AlterKeyspace alter -> write(to, ALTER_KEYSPACE, alter);
             case Command.AlterRing alter -> {
                 write(to, ALTER_RING, alter.keyspace());
                 RingCodec.write(to, alter.target());
             }
             case Command.DeleteKeyspace delete ->
-                    head(to, DELETE_KEYSPACE, NO_FLAGS).varint(delete.keyspace());
-            case Command.ExpireLeases due -> head(to, EXPIRE_LEASES, NO_FLAGS).varint(due.nanos());
-            case Command.RaiseVersion raise ->
-                    head(to, RAISE_VERSION, NO_FLAGS).varint(raise.version());
+                    head(to, DELETE_KEYSPACE).varint(delete.keyspace());
+            case Command.ExpireLeases due -> head(to, EXPIRE_LEASES).varint(due.nanos());
+            case Command.RaiseVersion raise -> head(to, RAISE_VERSION).varint(raise.version());
             case Command.By by -> write(to, by);
             case Command.ChangeAccounts(AccountChange change) ->
-                    AccountCodec.write(head(to, CHANGE_ACCOUNTS, NO_FLAGS), change);
+                    AccountCodec.write(head(to, CHANGE_ACCOUNTS), change);
             case Command.SetRights(Accounts copy) ->
-                    head(to, SET_RIGHTS, NO_FLAGS).raw(AccountCodec.encode(copy));
+                    head(to, SET_RIGHTS).raw(AccountCodec.encode(copy));
             case Command.Once once ->
                     head(to, ONCE, takesLocks(once.change()) ? ACROSS_GROUPS : NO_FLAGS)
                             .varint(once.client())
@@ -175,21 +165,21 @@ public final class CommandCodec {
                         | (isBulkDelete(command) ? IN_BULK : NO_FLAGS)
                         | (takesLocks(command) ? ACROSS_GROUPS : NO_FLAGS)
                         | (by.purpose() == Command.Purpose.LOCK ? FOR_LOCK : NO_FLAGS);
-        head(to, BY, flags)
-                .varint(by.caller().user())
-                .varint(by.caller().generation())
-                .raw(command);
+        by.caller().write(head(to, BY, flags)).raw(command);
     }
 
     private static void write(RowWriter to, Command.CreateKeyspace create) {
-        to.sized(Bytes.utf8(create.name())).unsignedByte(Keyspace.code(create.replication()));
-        Keyspace.write(to, create.limits());
+        create.limits().write(to.text(create.name()).choice(create.replication()));
     }
 
     private static Command.CreateKeyspace readCreateKeyspace(RowReader reader) {
         String name = Keyspace.name(reader, reader.sized());
-        Keyspace.Replication replication = Keyspace.replication(reader);
-        return new Command.CreateKeyspace(name, replication, Keyspace.limits(reader));
+        var replication = reader.choice(Keyspace.Replication.values(), "code");
+        return new Command.CreateKeyspace(name, replication, KeyspaceLimits.read(reader));
+    }
+
+    private static RowWriter head(RowWriter to, int kind) {
+        return head(to, kind, NO_FLAGS);
     }
 
     private static RowWriter head(RowWriter to, int kind, int flags) {
@@ -216,45 +206,15 @@ public final class CommandCodec {
     /** The initial buffer size: enough for frequent commands. The buffer grows for others. */
     private static int expectedBytes(Command command) {
         int numbers = 5 * Varints.BYTES_MAX;
-        return switch (command) {
-            case Command.Put put -> numbers + put.key().size() + put.value().size();
-            case Command.Fenced fenced ->
-                    numbers + fenced.fence().key().size() + expectedBytes(fenced.change());
-            case Command.Once once -> numbers + once.change().size();
-            case Command.By by -> numbers + expectedBytes(by.command());
-            case Command.Delete _,
-                    Command.BulkDelete _,
-                    Command.Txn _,
-                    Command.MultiTxn _,
-                    Command.TxnStep _,
-                    Command.CompareDigests _,
-                    Command.KeepState _,
-                    Command.CreateKeyspace _,
-                    Command.CreateRoutedKeyspace _,
-                    Command.ChangeRing _,
-                    Command.AlterRing _,
-                    Command.SetZones _,
-                    Command.SetSites _,
-                    Command.ChangeAccounts _,
-                    Command.SetRights _ ->
-                    256;
-            case Command.Clock _,
-                    Command.RegisterClient _,
-                    Command.KeepAliveClient _,
-                    Command.UnregisterClient _,
-                    Command.GrantLease _,
-                    Command.KeepAliveLease _,
-                    Command.LeaseTimeToLive _,
-                    Command.RevokeLease _,
-                    Command.Compact _,
-                    Command.SkipRevisions _,
-                    Command.CompactOlder _,
-                    Command.AlterKeyspace _,
-                    Command.DeleteKeyspace _,
-                    Command.ExpireLeases _,
-                    Command.RaiseVersion _ ->
-                    numbers;
-        };
+        if (command instanceof Command.Put put)
+            return numbers + put.key().size() + put.value().size();
+        if (command instanceof Command.Fenced fenced)
+            return numbers + fenced.fence().key().size() + expectedBytes(fenced.change());
+        if (command instanceof Command.Once once) return numbers + once.change().size();
+        if (command instanceof Command.By by) return numbers + expectedBytes(by.command());
+        return command instanceof Command.Write || command instanceof Command.TxnStep
+                ? 256
+                : numbers;
     }
 
     /** Decodes a command. Its keys and values share the array of {@code bytes}. */
@@ -279,7 +239,7 @@ public final class CommandCodec {
             throw reader.malformed("has the unknown flags " + flags);
         }
         return switch (kind) {
-            case BULK_DELETE -> new Command.BulkDelete(KeysCodec.readRange(reader));
+            case BULK_DELETE -> new Command.BulkDelete(Keys.Range.read(reader));
             case CLOCK -> new Command.Clock(reader.varint());
             case REGISTER_CLIENT -> {
                 var order = flags == UNORDERED ? Command.Order.ANY : Command.Order.BY_SEQUENCE;
@@ -310,23 +270,18 @@ public final class CommandCodec {
             case CREATE_KEYSPACE -> readCreateKeyspace(reader);
             case CREATE_ROUTED_KEYSPACE ->
                     new Command.CreateRoutedKeyspace(
-                            readCreateKeyspace(reader), RouteCodec.read(reader));
-            case CHANGE_RING ->
-                    new Command.ChangeRing(RouteCodec.group(reader), RingCodec.change(reader));
+                            readCreateKeyspace(reader), Route.read(reader));
+            case CHANGE_RING -> new Command.ChangeRing(group(reader), RingCodec.change(reader));
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case SET_SITES -> new Command.SetSites(Sites.read(reader));
-            case ALTER_KEYSPACE ->
-                    new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
+            case ALTER_KEYSPACE -> alteration(reader, flags);
             case ALTER_RING ->
-                    new Command.AlterRing(
-                            new Command.AlterKeyspace(
-                                    reader.intVarint(), alteration(reader, flags)),
-                            RingCodec.target(reader));
+                    new Command.AlterRing(alteration(reader, flags), RingCodec.target(reader));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());
             case EXPIRE_LEASES -> new Command.ExpireLeases(reader.varint());
             case BY ->
                     new Command.By(
-                            new Caller(reader.varint(), reader.varint()),
+                            Caller.read(reader),
                             (flags & FOR_LOCK) == 0 ? Command.Purpose.DIRECT : Command.Purpose.LOCK,
                             decode(reader.rest()));
             case CHANGE_ACCOUNTS -> new Command.ChangeAccounts(AccountCodec.change(reader));
@@ -334,6 +289,13 @@ public final class CommandCodec {
             case RAISE_VERSION -> new Command.RaiseVersion(reader.intVarint());
             default -> TxnCodec.read(reader, kind);
         };
+    }
+
+    /** Reads the number of a group. */
+    public static GroupId group(RowReader from) {
+        int number = from.intVarint();
+        if (number == 0) throw from.malformed("names the group 0");
+        return new GroupId(number);
     }
 
     private static int flagsOf(int kind) {
@@ -347,11 +309,13 @@ public final class CommandCodec {
         };
     }
 
-    private static KeyspaceLimits.Alteration alteration(RowReader reader, int flags) {
-        return new KeyspaceLimits.Alteration(
-                limit(reader, flags & KEYS_MAX),
-                limit(reader, flags & BYTES_MAX),
-                limit(reader, flags & VALUE_BYTES_MAX));
+    private static Command.AlterKeyspace alteration(RowReader reader, int flags) {
+        int keyspace = reader.intVarint();
+        OptionalLong keysMax = limit(reader, flags & KEYS_MAX);
+        OptionalLong bytesMax = limit(reader, flags & BYTES_MAX);
+        OptionalLong valueBytesMax = limit(reader, flags & VALUE_BYTES_MAX);
+        return new Command.AlterKeyspace(
+                keyspace, new KeyspaceLimits.Alteration(keysMax, bytesMax, valueBytesMax));
     }
 
     private static OptionalLong limit(RowReader reader, int flag) {
@@ -448,8 +412,7 @@ public final class CommandCodec {
         if (command.size() <= FLAGS_AT) return false;
         if (command.at(1) != BY) return command.at(1) == SKIP_REVISIONS;
         var reader = new RowReader(command.slice(FLAGS_AT + 1, command.size()), "a command");
-        reader.varint(); // The user.
-        reader.varint(); // Its generation.
+        Caller.read(reader); // Skips the user.
         return skipsRevisions(reader.rest());
     }
 

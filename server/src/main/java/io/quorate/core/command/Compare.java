@@ -1,7 +1,10 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,15 +14,22 @@ import java.util.Optional;
  */
 public record Compare(Keys keys, Test test) {
 
+    /** The encoded target of a test of the value. Those of numeric fields follow from 1. */
+    private static final int VALUE = 0;
+
+    private static final int ONE = 0;
+    private static final int RANGE = 1;
+
+    /** The log stores positions in these lists, so the order of the enums must never change. */
+    private static final List<Field> FIELDS = List.of(Field.values());
+
+    private static final List<Relation> RELATIONS = List.of(Relation.values());
+
     /** How the found value must compare to the operand. */
     public enum Relation {
-        /** The found value equals the operand. */
         EQUAL,
-        /** The found value differs from the operand. */
         NOT_EQUAL,
-        /** The found value is less than the operand. */
         LESS,
-        /** The found value is greater than the operand. */
         GREATER;
 
         boolean holds(int comparison) {
@@ -71,5 +81,34 @@ public record Compare(Keys keys, Test test) {
             case Test.Value(Relation relation, Bytes operand) ->
                     found.isPresent() && relation.holds(found.get().value().compareTo(operand));
         };
+    }
+
+    /** Encodes one byte each for target, relation and form of keys, then keys and operand. */
+    void write(RowWriter to) {
+        switch (test) {
+            case Test.Value(Relation relation, Bytes operand) ->
+                    writeHead(to, VALUE, relation).sized(operand);
+            case Test.Number(Field field, Relation relation, long operand) ->
+                    writeHead(to, 1 + FIELDS.indexOf(field), relation).varint(operand);
+        }
+    }
+
+    private RowWriter writeHead(RowWriter to, int target, Relation relation) {
+        to.unsignedByte(target).unsignedByte(RELATIONS.indexOf(relation));
+        return keys.write(to.unsignedByte(keys instanceof Keys.One ? ONE : RANGE));
+    }
+
+    static Compare read(RowReader from) {
+        int target = from.unsignedByte();
+        if (target > FIELDS.size()) throw from.malformed("compares the unknown target " + target);
+        int relation = from.unsignedByte();
+        if (relation >= RELATIONS.size())
+            throw from.malformed("compares by the unknown relation " + relation);
+        int form = from.unsignedByte();
+        if (form > RANGE) throw from.malformed("compares keys of the unknown form " + form);
+        Keys keys = form == ONE ? Keys.One.read(from) : Keys.Range.read(from);
+        Relation by = RELATIONS.get(relation);
+        if (target == VALUE) return new Compare(keys, new Test.Value(by, from.sized()));
+        return new Compare(keys, new Test.Number(FIELDS.get(target - 1), by, from.varint()));
     }
 }

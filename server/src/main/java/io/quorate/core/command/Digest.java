@@ -1,8 +1,8 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
 
 import java.util.HexFormat;
 
@@ -38,18 +38,12 @@ public record Digest(long high, long low) {
 
     /** Encodes the digest in big-endian byte order. */
     public Bytes encode() {
-        byte[] to = new byte[BYTES];
-        BigEndian.putLong(to, 0, high);
-        BigEndian.putLong(to, Long.BYTES, low);
-        return Bytes.wrap(to);
+        return new RowWriter(BYTES).fixedLong(high).fixedLong(low).done();
     }
 
-    /** Decodes a digest that {@code encode} produced. */
     public static Digest decode(Bytes bytes) {
-        RowReader reader = new RowReader(bytes, "a digest");
-        Digest digest = new Digest(reader.fixedLong(), reader.fixedLong());
-        reader.end();
-        return digest;
+        return RowReader.decode(
+                bytes, "a digest", from -> new Digest(from.fixedLong(), from.fixedLong()));
     }
 
     /** The digest as 32 hexadecimal digits. */

@@ -53,22 +53,16 @@ public record DigestReports(long index, List<DigestReport> all) {
      * These reports without expected digests, which the first {@link ClusterVersion} cannot decode.
      */
     public DigestReports inVersion1Format() {
-        return new DigestReports(
-                index,
-                all.stream()
-                        .map(
-                                report ->
-                                        report.result() instanceof Result.Corrupt
-                                                ? new DigestReport(
-                                                        report.node(),
-                                                        report.weight(),
-                                                        new Result.Corrupt())
-                                                : report)
-                        .toList());
+        return new DigestReports(index, all.stream().map(DigestReports::withoutExpected).toList());
+    }
+
+    private static DigestReport withoutExpected(DigestReport report) {
+        if (!(report.result() instanceof Result.Corrupt)) return report;
+        return new DigestReport(report.node(), report.weight(), new Result.Corrupt());
     }
 
     static DigestReports read(RowReader from) {
-        return new DigestReports(from.varint(), from.list(Integer.MAX_VALUE, () -> report(from)));
+        return new DigestReports(from.varint(), from.list(() -> report(from)));
     }
 
     private static DigestReport report(RowReader from) {

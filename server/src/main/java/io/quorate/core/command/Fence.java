@@ -24,8 +24,6 @@ public record Fence(int keyspace, Bytes key, long createRevision) {
     }
 
     static Fence read(RowReader from) {
-        int keyspace = from.intVarint();
-        Bytes key = from.sized();
-        return new Fence(keyspace, key, from.varint());
+        return new Fence(from.intVarint(), from.sized(), from.varint());
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /**
  * The current properties of a keyspace.
@@ -24,7 +23,7 @@ public record Keyspace(
         Usage usage,
         Stage stage) {
 
-    /** How the members replicate a keyspace. */
+    /** How the members replicate a keyspace. It is stored by ordinal, so keep the order. */
     public enum Replication {
         /** Replicated through a consensus log, in the same order on all members. */
         CONSENSUS,
@@ -32,17 +31,13 @@ public record Keyspace(
         QUORUM
     }
 
-    /** Whether a keyspace exists for clients. */
+    /** Whether a keyspace exists for clients. It is stored by ordinal, so keep the order. */
     public enum Stage {
         /** Clients can read and write its keys. */
         LIVE,
         /** The keyspace no longer exists for clients, and its rows are being removed. */
         DELETED
     }
-
-    private static final List<Replication> REPLICATIONS =
-            List.of(Replication.CONSENSUS, Replication.QUORUM);
-    private static final List<Stage> STAGES = List.of(Stage.LIVE, Stage.DELETED);
 
     /** The default keyspace, for a store that has no row describing it. */
     public static Keyspace ofDefault(Usage usage) {
@@ -72,36 +67,10 @@ public record Keyspace(
         return new Keyspace(id, name, createdRevision, replication, limits, usage, Stage.DELETED);
     }
 
-    /** The byte that encodes a replication mode in rows and commands. */
-    static int code(Replication replication) {
-        return REPLICATIONS.indexOf(replication);
-    }
-
-    /** Reads a replication mode from the next byte. */
-    static Replication replication(RowReader from) {
-        return known(from, REPLICATIONS);
-    }
-
-    private static <T> T known(RowReader from, List<T> all) {
-        int code = from.unsignedByte();
-        if (code >= all.size()) throw from.malformed("has the unknown code " + code);
-        return all.get(code);
-    }
-
-    static void write(RowWriter to, KeyspaceLimits limits) {
-        to.varint(limits.keysMax()).varint(limits.bytesMax()).varint(limits.valueBytesMax());
-    }
-
-    static KeyspaceLimits limits(RowReader from) {
-        return new KeyspaceLimits(from.varint(), from.varint(), from.varint());
-    }
-
     /** Encodes the keyspace as the value of its row in the store. */
     public Bytes encode() {
         var to = new RowWriter(64 + name.length());
-        to.unsignedByte(STAGES.indexOf(stage)).unsignedByte(code(replication));
-        to.varint(createdRevision);
-        write(to, limits);
+        limits.write(to.choice(stage).choice(replication).varint(createdRevision));
         to.varint(usage.keys()).varint(usage.bytes()).raw(Bytes.utf8(name));
         return to.done();
     }
@@ -109,10 +78,10 @@ public record Keyspace(
     /** Decodes the value of a keyspace's row. */
     public static Keyspace decode(int id, Bytes row) {
         RowReader from = new RowReader(row, "a keyspace");
-        Stage stage = known(from, STAGES);
-        Replication replication = replication(from);
+        Stage stage = from.choice(Stage.values(), "code");
+        Replication replication = from.choice(Replication.values(), "code");
         long createdRevision = from.varint();
-        KeyspaceLimits limits = limits(from);
+        KeyspaceLimits limits = KeyspaceLimits.read(from);
         var usage = new Usage(from.varint(), from.varint());
         String name = name(from, from.rest());
         return new Keyspace(id, name, createdRevision, replication, limits, usage, stage);

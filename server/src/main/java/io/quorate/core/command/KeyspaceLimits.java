@@ -1,5 +1,8 @@
 package io.quorate.core.command;
 
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -67,5 +70,13 @@ public record KeyspaceLimits(long keysMax, long bytesMax, long valueBytesMax) {
 
     private static boolean isExceeded(long max, long before, long after) {
         return max > 0 && after > max && after > before;
+    }
+
+    void write(RowWriter to) {
+        to.varint(keysMax).varint(bytesMax).varint(valueBytesMax);
+    }
+
+    static KeyspaceLimits read(RowReader from) {
+        return new KeyspaceLimits(from.varint(), from.varint(), from.varint());
     }
 }

@@ -41,8 +41,6 @@ public record OpenTxns(long through, SortedSet<Long> open) {
 
     public static OpenTxns read(RowReader from) {
         long through = from.varint();
-        return new OpenTxns(
-                through,
-                new TreeSet<>(from.list(Integer.MAX_VALUE, () -> through - from.varint())));
+        return new OpenTxns(through, new TreeSet<>(from.list(() -> through - from.varint())));
     }
 }

@@ -1,13 +1,12 @@
 package io.quorate.core.command;
 
-import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The encoding of an operation, alone in an entry or within a transaction: {@code kind, flags}, a
@@ -66,9 +65,9 @@ final class OperationCodec {
     private static int kind(Operation operation) {
         return switch (operation) {
             case Command.Put _ -> PUT;
-            case Command.Delete delete -> isOne(delete.keys()) ? DELETE : DELETE_RANGE;
+            case Command.Delete delete -> delete.keys() instanceof Keys.One ? DELETE : DELETE_RANGE;
             case Command.Txn _ -> TXN;
-            case Query query -> isOne(query.keys()) ? READ : READ_RANGE;
+            case Query query -> query.keys() instanceof Keys.One ? READ : READ_RANGE;
         };
     }
 
@@ -125,28 +124,18 @@ final class OperationCodec {
                 if (put.ttlNanos() != 0) to.varint(put.ttlNanos());
                 to.varint(put.keyspace()).sized(put.key()).sized(put.value());
             }
-            case Command.Delete delete -> KeysCodec.write(to, delete.keys());
+            case Command.Delete delete -> delete.keys().write(to);
             case Command.Txn txn -> {
-                to.varint(txn.compares().size());
-                for (Compare compare : txn.compares()) CompareCodec.write(to, compare);
-                writeAll(to, txn.success());
-                writeAll(to, txn.failure());
+                to.list(txn.compares(), compare -> compare.write(to));
+                to.list(txn.success(), nested -> write(to, nested));
+                to.list(txn.failure(), nested -> write(to, nested));
             }
             case Query query -> {
-                if (isSelected(query)) SelectionCodec.write(to, query.filter(), query.order());
+                if (isSelected(query)) query.filter().write(query.order().write(to));
                 to.varint(query.limit());
-                KeysCodec.write(to, query.keys());
+                query.keys().write(to);
             }
         }
-    }
-
-    private static void writeAll(RowWriter to, List<Operation> operations) {
-        to.varint(operations.size());
-        for (Operation operation : operations) write(to, operation);
-    }
-
-    private static boolean isOne(Keys keys) {
-        return keys instanceof Keys.One;
     }
 
     private static int flags(Previous previous) {
@@ -172,17 +161,16 @@ final class OperationCodec {
         if (depth > DEPTH_MAX) throw from.malformed("is nested too deep");
         return switch (kind) {
             case PUT -> put(from, flags);
-            case DELETE -> new Command.Delete(KeysCodec.readOne(from), previous(from, flags));
-            case DELETE_RANGE ->
-                    new Command.Delete(KeysCodec.readRange(from), previous(from, flags));
+            case DELETE -> new Command.Delete(Keys.One.read(from), previous(from, flags));
+            case DELETE_RANGE -> new Command.Delete(Keys.Range.read(from), previous(from, flags));
             case TXN -> {
                 if ((flags & ~TTL) != NO_FLAGS) throw unknownFlags(from, flags);
                 Command.Txn txn = txn(from, depth);
                 if (hasTtl(txn) != hasTtl(flags)) throw unknownFlags(from, flags);
                 yield txn;
             }
-            case READ -> query(from, flags, KeysCodec::readOne);
-            case READ_RANGE -> query(from, flags, KeysCodec::readRange);
+            case READ -> query(from, flags, Keys.One::read);
+            case READ_RANGE -> query(from, flags, Keys.Range::read);
             default -> throw from.malformed("has the unknown kind " + kind);
         };
     }
@@ -193,39 +181,24 @@ final class OperationCodec {
         if ((flags & LEASE) != 0 && lease == 0) throw from.malformed("names the lease 0");
         long ttl = hasTtl(flags) ? from.varint() : 0;
         if (hasTtl(flags) && ttl == 0) throw from.malformed("lives no time");
-        int keyspace = from.intVarint();
-        Bytes key = from.sized();
-        return new Command.Put(keyspace, key, from.sized(), lease, ttl, previous);
+        return new Command.Put(from.intVarint(), from.sized(), from.sized(), lease, ttl, previous);
     }
 
     private static Query query(RowReader from, int flags, Function<RowReader, Keys> keys) {
-        Query.Content content = content(from, flags & ~SELECTED);
-        if ((flags & SELECTED) == 0) {
-            long limit = from.varint();
-            return new Query(keys.apply(from), limit, content);
-        }
-        Selection.Order order = SelectionCodec.readOrder(from);
-        Selection.Filter filter = SelectionCodec.readFilter(from);
+        int content = flags & ~SELECTED;
+        if (content >= CONTENTS.size()) throw unknownFlags(from, content);
+        boolean isSelected = (flags & SELECTED) != 0;
+        var order = isSelected ? Selection.Order.read(from) : Selection.Order.NATURAL;
+        var filter = isSelected ? Selection.Filter.read(from) : Selection.Filter.ALL;
         long limit = from.varint();
-        return new Query(keys.apply(from), limit, content, filter, order);
+        return new Query(keys.apply(from), limit, CONTENTS.get(content), filter, order);
     }
 
     private static Command.Txn txn(RowReader from, int depth) {
-        int count = from.intVarint();
-        List<Compare> compares = new ArrayList<>();
-        for (int i = 0; i < count; i++) compares.add(CompareCodec.read(from));
-        List<Operation> success = readAll(from, depth);
-        return new Command.Txn(compares, success, readAll(from, depth));
-    }
-
-    private static List<Operation> readAll(RowReader from, int depth) {
-        int count = from.intVarint();
-        List<Operation> operations = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            int kind = from.unsignedByte();
-            operations.add(read(from, kind, from.unsignedByte(), depth + 1));
-        }
-        return operations;
+        Supplier<Operation> nested =
+                () -> read(from, from.unsignedByte(), from.unsignedByte(), depth + 1);
+        List<Compare> compares = from.list(() -> Compare.read(from));
+        return new Command.Txn(compares, from.list(nested), from.list(nested));
     }
 
     private static Previous previous(RowReader from, int flags) {
@@ -234,11 +207,6 @@ final class OperationCodec {
             case PREVIOUS -> Previous.WANTED;
             default -> throw unknownFlags(from, flags);
         };
-    }
-
-    private static Query.Content content(RowReader from, int flags) {
-        if (flags >= CONTENTS.size()) throw unknownFlags(from, flags);
-        return CONTENTS.get(flags);
     }
 
     private static InvariantViolation unknownFlags(RowReader from, int flags) {

@@ -2,6 +2,7 @@ package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
+import io.quorate.core.command.Outcome.Branch;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -66,10 +67,9 @@ public final class OutcomeCodec {
                 write(to, read.found());
             }
             case Outcome.Txn txn -> {
-                boolean succeeded = txn.branch() == Outcome.Branch.SUCCESS;
+                boolean succeeded = txn.branch() == Branch.SUCCESS;
                 to.unsignedByte(succeeded ? TXN_SUCCESS : TXN_FAILURE).varint(txn.revision());
-                to.varint(txn.results().size());
-                for (Outcome result : txn.results()) write(to, result);
+                to.list(txn.results(), result -> write(to, result));
             }
             case Outcome.Begun(TxnId id) -> TxnCodec.write(to.unsignedByte(BEGUN), id);
             case Outcome.Committed committed ->
@@ -102,10 +102,8 @@ public final class OutcomeCodec {
                     to.unsignedByte(TOO_MANY_LEASES).varint(leases.max());
             case Rejection.UnknownKeyspace unknown ->
                     to.unsignedByte(UNKNOWN_KEYSPACE).varint(unknown.keyspace());
-            case Rejection.KeyspaceFull full -> {
-                to.unsignedByte(KEYSPACE_FULL).sized(Bytes.utf8(full.name()));
-                Keyspace.write(to, full.limits());
-            }
+            case Rejection.KeyspaceFull full ->
+                    full.limits().write(to.unsignedByte(KEYSPACE_FULL).text(full.name()));
             case Rejection.ValueTooLarge value ->
                     to.unsignedByte(VALUE_TOO_LARGE).varint(value.max());
             case Rejection.TxnTimedOut(GroupId group) ->
@@ -134,11 +132,7 @@ public final class OutcomeCodec {
     }
 
     private static void write(RowWriter to, List<KeyVersion> found) {
-        to.varint(found.size());
-        for (KeyVersion one : found) {
-            to.sized(one.key());
-            write(to, one.version());
-        }
+        to.list(found, one -> write(to.sized(one.key()), one.version()));
     }
 
     private static void write(RowWriter to, Version version) {
@@ -150,20 +144,16 @@ public final class OutcomeCodec {
     }
 
     public static Outcome decode(Bytes bytes) {
-        RowReader from = new RowReader(bytes, "an outcome");
-        Outcome outcome = read(from);
-        from.end();
-        return outcome;
+        return RowReader.decode(bytes, "an outcome", OutcomeCodec::read);
     }
 
     public static Outcome read(RowReader from) {
         int kind = from.unsignedByte();
         return switch (kind) {
-            case PUT -> {
-                long revision = from.varint();
-                yield new Outcome.Put(
-                        revision, flag(from) ? Optional.of(version(from)) : Optional.empty());
-            }
+            case PUT ->
+                    new Outcome.Put(
+                            from.varint(),
+                            flag(from) ? Optional.of(version(from)) : Optional.empty());
             case DELETED -> new Outcome.Deleted(from.varint(), from.varint(), found(from));
             case READ -> {
                 long revision = from.varint();
@@ -171,43 +161,38 @@ public final class OutcomeCodec {
                 boolean more = flag(from);
                 yield new Outcome.Read(revision, found(from), count, more);
             }
-            case TXN_SUCCESS -> txn(from, Outcome.Branch.SUCCESS);
-            case TXN_FAILURE -> txn(from, Outcome.Branch.FAILURE);
-            case TOO_MANY_KEYS -> new Outcome.Refused(new Rejection.TooManyKeys(from.intVarint()));
-            case TOO_MANY_BYTES ->
-                    new Outcome.Refused(new Rejection.TooManyBytes(from.intVarint()));
-            case UNKNOWN_LEASE -> new Outcome.Refused(new Rejection.UnknownLease(from.varint()));
-            case TOO_MANY_LEASES ->
-                    new Outcome.Refused(new Rejection.TooManyLeases(from.intVarint()));
-            case STALE_FENCE ->
-                    new Outcome.Refused(new Rejection.StaleFence(from.varint(), from.varint()));
-            case UNKNOWN_KEYSPACE ->
-                    new Outcome.Refused(new Rejection.UnknownKeyspace(from.intVarint()));
-            case KEYSPACE_FULL -> {
-                String name = Keyspace.name(from, from.sized());
-                KeyspaceLimits limits = Keyspace.limits(from);
-                yield new Outcome.Refused(new Rejection.KeyspaceFull(name, limits));
-            }
-            case VALUE_TOO_LARGE -> new Outcome.Refused(new Rejection.ValueTooLarge(from.varint()));
+            case TXN_SUCCESS -> new Outcome.Txn(from.varint(), Branch.SUCCESS, readAll(from));
+            case TXN_FAILURE -> new Outcome.Txn(from.varint(), Branch.FAILURE, readAll(from));
             case BEGUN -> new Outcome.Begun(TxnCodec.id(from));
-            case COMMITTED ->
-                    new Outcome.Committed(
-                            from.list(Integer.MAX_VALUE, from::varint),
-                            from.list(Integer.MAX_VALUE, () -> read(from)));
+            case COMMITTED -> new Outcome.Committed(from.list(from::varint), readAll(from));
             case UNMET ->
-                    new Outcome.Unmet(RouteCodec.group(from), from.intVarint(), from.varint());
-            case TXN_TIMED_OUT ->
-                    new Outcome.Refused(new Rejection.TxnTimedOut(RouteCodec.group(from)));
-            case FORBIDDEN ->
-                    new Outcome.Refused(new Rejection.Forbidden(from.choice(Access.values())));
-            case NOT_CACHED -> new Outcome.Refused(new Rejection.ResponseNotCached());
-            default -> throw from.malformed("is of the unknown kind " + kind);
+                    new Outcome.Unmet(CommandCodec.group(from), from.intVarint(), from.varint());
+            default -> new Outcome.Refused(rejection(from, kind));
         };
     }
 
-    private static Outcome.Txn txn(RowReader from, Outcome.Branch branch) {
-        long revision = from.varint();
-        return new Outcome.Txn(revision, branch, from.list(Integer.MAX_VALUE, () -> read(from)));
+    /** Reads a list of outcomes. */
+    public static List<Outcome> readAll(RowReader from) {
+        return from.list(() -> read(from));
+    }
+
+    private static Rejection rejection(RowReader from, int kind) {
+        return switch (kind) {
+            case TOO_MANY_KEYS -> new Rejection.TooManyKeys(from.intVarint());
+            case TOO_MANY_BYTES -> new Rejection.TooManyBytes(from.intVarint());
+            case UNKNOWN_LEASE -> new Rejection.UnknownLease(from.varint());
+            case TOO_MANY_LEASES -> new Rejection.TooManyLeases(from.intVarint());
+            case STALE_FENCE -> new Rejection.StaleFence(from.varint(), from.varint());
+            case UNKNOWN_KEYSPACE -> new Rejection.UnknownKeyspace(from.intVarint());
+            case KEYSPACE_FULL ->
+                    new Rejection.KeyspaceFull(
+                            Keyspace.name(from, from.sized()), KeyspaceLimits.read(from));
+            case VALUE_TOO_LARGE -> new Rejection.ValueTooLarge(from.varint());
+            case TXN_TIMED_OUT -> new Rejection.TxnTimedOut(CommandCodec.group(from));
+            case FORBIDDEN -> new Rejection.Forbidden(from.choice(Access.values()));
+            case NOT_CACHED -> new Rejection.ResponseNotCached();
+            default -> throw from.malformed("is of the unknown kind " + kind);
+        };
     }
 
     private static boolean flag(RowReader from) {
@@ -217,7 +202,7 @@ public final class OutcomeCodec {
     }
 
     private static List<KeyVersion> found(RowReader from) {
-        return from.list(Integer.MAX_VALUE, () -> new KeyVersion(from.sized(), version(from)));
+        return from.list(() -> new KeyVersion(from.sized(), version(from)));
     }
 
     private static Version version(RowReader from) {

@@ -2,8 +2,14 @@ package io.quorate.core.command;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Optional;
 
 /** How the members replicate a keyspace that does not live in group 1. */
 public sealed interface Route {
@@ -15,6 +21,8 @@ public sealed interface Route {
      *     start with the cluster's initial members
      */
     record InGroup(EngineKind engine, Members founders) implements Route {
+
+        private static final int KIND = 1;
 
         /**
          * The initial members with which a node starts the group; none if the node must wait to be
@@ -29,5 +37,27 @@ public sealed interface Route {
     }
 
     /** The keyspace is replicated by quorums, without a leader. */
-    record OnRing(Ring ring) implements Route {}
+    record OnRing(Ring ring) implements Route {
+
+        private static final int KIND = 2;
+    }
+
+    /** Encodes the route for commands and rows: one byte for its kind, and then its fields. */
+    default void write(RowWriter to) {
+        switch (this) {
+            case InGroup(EngineKind engine, Members founders) ->
+                    to.unsignedByte(InGroup.KIND).text(engine.word()).sized(founders.encode());
+            case OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(OnRing.KIND), ring);
+        }
+    }
+
+    static Route read(RowReader from) {
+        int kind = from.unsignedByte();
+        if (kind == OnRing.KIND) return new OnRing(RingCodec.ring(from));
+        if (kind != InGroup.KIND) throw from.malformed("has the unknown route " + kind);
+        String word = from.text();
+        Optional<EngineKind> engine = EngineKind.named(word);
+        if (engine.isEmpty()) throw from.malformed("has the unknown engine " + word);
+        return new InGroup(engine.get(), MembersCodec.decode(from.sized()));
+    }
 }

@@ -1,5 +1,8 @@
 package io.quorate.core.command;
 
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
 import java.util.Comparator;
 import java.util.function.BooleanSupplier;
 
@@ -32,9 +35,18 @@ public record Selection(
                     && version.createRevision() >= minCreateRevision
                     && version.createRevision() <= maxCreateRevision;
         }
+
+        void write(RowWriter to) {
+            to.varint(minModRevision).varint(maxModRevision);
+            to.varint(minCreateRevision).varint(maxCreateRevision);
+        }
+
+        static Filter read(RowReader from) {
+            return new Filter(from.varint(), from.varint(), from.varint(), from.varint());
+        }
     }
 
-    /** The property by which keys are sorted. */
+    /** The property by which keys are sorted. The log stores ordinals, so keep the order. */
     public enum SortBy {
         KEY(Comparator.comparing(KeyVersion::key)),
         VERSION(Comparator.comparingLong(found -> found.version().version())),
@@ -49,7 +61,7 @@ public record Selection(
         }
     }
 
-    /** The direction of the order. */
+    /** The direction of a sort. The log stores ordinals, so keep the order. */
     public enum Direction {
         ASCENDING,
         DESCENDING
@@ -73,6 +85,15 @@ public record Selection(
         /** Whether this order needs a sort, because it is not the store's own. */
         public boolean isSorted() {
             return !equals(NATURAL);
+        }
+
+        RowWriter write(RowWriter to) {
+            return to.choice(by).choice(direction);
+        }
+
+        static Order read(RowReader from) {
+            SortBy by = from.choice(SortBy.values(), "sort");
+            return new Order(by, from.choice(Direction.values(), "direction"));
         }
     }
 

@@ -34,7 +34,7 @@ public final class TxnCodec {
         switch (step) {
             case Command.Prepare prepare -> {
                 write(to, prepare.id());
-                write(to, prepare.caller());
+                prepare.caller().write(to);
                 write(to, prepare.part());
                 write(to, prepare.writers());
             }
@@ -55,11 +55,12 @@ public final class TxnCodec {
     static Command read(RowReader from, int kind) {
         return switch (kind) {
             case MULTI_TXN -> multiTxn(from);
-            case PREPARE -> new Command.Prepare(id(from), caller(from), part(from), groups(from));
+            case PREPARE ->
+                    new Command.Prepare(id(from), Caller.read(from), part(from), groups(from));
             case DECIDE -> new Command.Decide(id(from), decision(from));
             case FINISH -> new Command.Finish(id(from));
             case CLOSE -> new Command.Close(id(from), from.optional(() -> OutcomeCodec.read(from)));
-            case RELEASE -> new Command.Release(RouteCodec.group(from), OpenTxns.read(from));
+            case RELEASE -> new Command.Release(CommandCodec.group(from), OpenTxns.read(from));
             default -> throw from.malformed("has the unknown kind " + kind);
         };
     }
@@ -69,7 +70,7 @@ public final class TxnCodec {
     }
 
     public static Command.MultiTxn multiTxn(RowReader from) {
-        return new Command.MultiTxn(from.list(Integer.MAX_VALUE, () -> part(from)));
+        return new Command.MultiTxn(from.list(() -> part(from)));
     }
 
     public static void write(RowWriter to, TxnPart part) {
@@ -77,7 +78,7 @@ public final class TxnCodec {
     }
 
     public static TxnPart part(RowReader from) {
-        GroupId group = RouteCodec.group(from);
+        GroupId group = CommandCodec.group(from);
         if (OperationCodec.readWrite(from, from.unsignedByte()) instanceof Command.Txn txn)
             return new TxnPart(group, txn);
         throw from.malformed("has a part that is no transaction");
@@ -88,15 +89,7 @@ public final class TxnCodec {
     }
 
     public static TxnId id(RowReader from) {
-        return new TxnId(RouteCodec.group(from), from.varint());
-    }
-
-    public static void write(RowWriter to, Caller caller) {
-        to.varint(caller.user()).varint(caller.generation());
-    }
-
-    public static Caller caller(RowReader from) {
-        return new Caller(from.varint(), from.varint());
+        return new TxnId(CommandCodec.group(from), from.varint());
     }
 
     public static void write(RowWriter to, List<GroupId> groups) {
@@ -104,7 +97,7 @@ public final class TxnCodec {
     }
 
     public static List<GroupId> groups(RowReader from) {
-        return from.list(Integer.MAX_VALUE, () -> RouteCodec.group(from));
+        return from.list(() -> CommandCodec.group(from));
     }
 
     public static void write(RowWriter to, Decision decision) {

@@ -5,7 +5,6 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
-import io.quorate.core.command.RouteCodec;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Sites;
@@ -189,13 +188,8 @@ public record Directory(
 
     /** Encodes the directory. Equal directories have equal bytes. */
     public Bytes encode() {
-        var to = new RowWriter(256).varint(version).varint(last.value()).varint(locations.size());
-        for (KeyspaceLocation location : locations) {
-            to.varint(location.group().value())
-                    .varint(location.keyspace().id())
-                    .sized(location.keyspace().encode());
-            RouteCodec.write(to, location.route());
-        }
+        var to = new RowWriter(256).varint(version).varint(last.value());
+        to.list(locations, location -> location.write(to));
         boolean hasSites = !sites.equals(Sites.NONE);
         if (hasSites || !zones.equals(Zones.NONE)) zones.write(to);
         if (hasSites) sites.write(to);
@@ -207,12 +201,7 @@ public record Directory(
         var from = new RowReader(row, "the directory");
         long version = from.varint();
         var last = new GroupId(from.intVarint());
-        List<KeyspaceLocation> locations = new ArrayList<>();
-        for (int left = from.intVarint(); left > 0; left--) {
-            var group = new GroupId(from.intVarint());
-            Keyspace keyspace = Keyspace.decode(from.intVarint(), from.sized());
-            locations.add(new KeyspaceLocation(group, keyspace, RouteCodec.read(from)));
-        }
+        List<KeyspaceLocation> locations = from.list(() -> KeyspaceLocation.read(from));
         Zones zones = from.isAtEnd() ? Zones.NONE : Zones.read(from);
         Sites sites = from.isAtEnd() ? Sites.NONE : Sites.read(from);
         from.end();

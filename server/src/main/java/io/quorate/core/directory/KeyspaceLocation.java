@@ -11,6 +11,8 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -104,5 +106,15 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
     private KeyspaceLocation on(Ring ring) {
         return new KeyspaceLocation(group, keyspace, new Route.OnRing(ring));
+    }
+
+    void write(RowWriter to) {
+        route.write(to.varint(group.value()).varint(keyspace.id()).sized(keyspace.encode()));
+    }
+
+    static KeyspaceLocation read(RowReader from) {
+        var group = new GroupId(from.intVarint());
+        Keyspace keyspace = Keyspace.decode(from.intVarint(), from.sized());
+        return new KeyspaceLocation(group, keyspace, Route.read(from));
     }
 }

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,6 +27,14 @@ public final class RowReader {
     public RowReader(Bytes row, String what) {
         this.row = row;
         this.what = what;
+    }
+
+    /** Decodes a whole row, and checks that no bytes are left. {@code what} names it in errors. */
+    public static <T> T decode(Bytes row, String what, Function<RowReader, T> decoder) {
+        var from = new RowReader(row, what);
+        T value = decoder.apply(from);
+        from.end();
+        return value;
     }
 
     /**
@@ -99,9 +109,19 @@ public final class RowReader {
 
     /** The next enum constant, which is stored as its position in the given array. */
     public <T> T choice(T[] constants) {
+        return choice(constants, "constant");
+    }
+
+    /** Like {@link #choice(Object[])}. The noun names an unknown constant in the error. */
+    public <T> T choice(T[] constants, String noun) {
         int position = unsignedByte();
-        if (position >= constants.length) throw malformed("has the unknown constant " + position);
-        return constants[position];
+        if (position < constants.length) return constants[position];
+        throw malformed("has the unknown " + noun + " " + position);
+    }
+
+    /** The next list, of any size. Only for trusted input, whose writer has checked the size. */
+    public <T> List<T> list(Supplier<T> element) {
+        return list(Integer.MAX_VALUE, element);
     }
 
     /** The next list, of which {@code element} reads each element. */
@@ -111,6 +131,13 @@ public final class RowReader {
         List<T> elements = new ArrayList<>();
         while (elements.size() < size) elements.add(element.get());
         return elements;
+    }
+
+    /** The next map: the number of entries, and then each key and its value. */
+    public <K extends Comparable<K>, V> SortedMap<K, V> map(Supplier<K> key, Supplier<V> value) {
+        var map = new TreeMap<K, V>();
+        for (int left = intVarint(); left > 0; left--) map.put(key.get(), value.get());
+        return map;
     }
 
     /** The next list of at most one element. */

@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Writes an encoded row or command from front to back; {@link RowReader} reads it. */
@@ -70,7 +72,13 @@ public final class RowWriter {
         return this;
     }
 
-    /** A list of at most one element. */
+    /** Writes the number of entries, and then what {@code entry} writes for each. */
+    public <K, V> void map(SortedMap<K, V> map, BiConsumer<K, V> entry) {
+        varint(map.size());
+        map.forEach(entry);
+    }
+
+    /** Writes a list of at most one element. */
     public <T> RowWriter optional(Optional<T> value, Consumer<T> element) {
         return list(value.map(List::of).orElse(List.of()), element);
     }

@@ -2,7 +2,7 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.command.RouteCodec;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.TxnCodec;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -239,7 +239,7 @@ public final class StandbyCodec {
     private static <T> SortedMap<GroupId, T> byGroup(RowReader from, Supplier<T> value) {
         SortedMap<GroupId, T> byGroup = new TreeMap<>();
         for (int left = from.intVarint(); left > 0; left--)
-            byGroup.put(RouteCodec.group(from), value.get());
+            byGroup.put(CommandCodec.group(from), value.get());
         return byGroup;
     }
 }

@@ -14,8 +14,6 @@ import io.quorate.core.store.RowWriter;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -77,8 +75,7 @@ public final class TxnRows {
             Command.MultiTxn txn, Caller caller, long rightsVersion, long client, long sequence) {
         var to = new RowWriter(256);
         TxnCodec.write(to, txn);
-        TxnCodec.write(to, caller);
-        return to.varint(rightsVersion).varint(client).varint(sequence).done();
+        return caller.write(to).varint(rightsVersion).varint(client).varint(sequence).done();
     }
 
     static Transaction transaction(TxnId id, Bytes row) {
@@ -86,7 +83,7 @@ public final class TxnRows {
         return new Transaction(
                 id,
                 TxnCodec.multiTxn(from),
-                TxnCodec.caller(from),
+                Caller.read(from),
                 from.varint(),
                 from.varint(),
                 from.varint(),
@@ -105,12 +102,9 @@ public final class TxnRows {
             case PartState.Prepared prepared -> {
                 TxnCodec.write(to.unsignedByte(PREPARED), prepared.part());
                 TxnCodec.write(to, prepared.writers());
-                to.list(
-                        prepared.reserved().entrySet(),
-                        its ->
-                                to.varint(its.getKey())
-                                        .varint(its.getValue().keys())
-                                        .varint(its.getValue().bytes()));
+                to.map(
+                        prepared.reserved(),
+                        (id, usage) -> to.varint(id).varint(usage.keys()).varint(usage.bytes()));
                 to.varint(prepared.resultBytes());
             }
             case PartState.Refused(Outcome response) ->
@@ -130,7 +124,8 @@ public final class TxnRows {
                     new PartState.Prepared(
                             TxnCodec.part(from),
                             TxnCodec.groups(from),
-                            reserved(from),
+                            from.map(
+                                    from::intVarint, () -> new Usage(from.varint(), from.varint())),
                             from.intVarint());
             case REFUSED -> new PartState.Refused(OutcomeCodec.read(from));
             case FINISHED -> new PartState.Finished(from.varint());
@@ -138,17 +133,10 @@ public final class TxnRows {
         };
     }
 
-    private static SortedMap<Integer, Usage> reserved(RowReader from) {
-        SortedMap<Integer, Usage> reserved = new TreeMap<>();
-        for (int left = from.intVarint(); left > 0; left--)
-            reserved.put(from.intVarint(), new Usage(from.varint(), from.varint()));
-        return reserved;
-    }
-
     /** Decodes the results from the row of a finished part (one group's share of a transaction). */
     static List<Outcome> results(Bytes row) {
         var from = new RowReader(row, "a part");
         part(from);
-        return from.list(Integer.MAX_VALUE, () -> OutcomeCodec.read(from));
+        return OutcomeCodec.readAll(from);
     }
 }
