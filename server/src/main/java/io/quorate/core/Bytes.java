@@ -81,6 +81,11 @@ public final class Bytes implements Comparable<Bytes> {
         buffer.put(array, offset, length);
     }
 
+    /** Copies the bytes into an array that has space for them from {@code at} on. */
+    public void copyTo(byte[] to, int at) {
+        System.arraycopy(array, offset, to, at, length);
+    }
+
     /**
      * The array behind the bytes, for adapters that would otherwise copy it. It must not be
      * changed.
@@ -96,37 +101,24 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Whether the bytes begin with those of a prefix. */
     public boolean startsWith(Bytes prefix) {
-        return prefix.length <= length
-                && Arrays.equals(
-                        array,
-                        offset,
-                        offset + prefix.length,
-                        prefix.array,
-                        prefix.offset,
-                        prefix.offset + prefix.length);
+        if (prefix.length > length) return false;
+        int end = offset + prefix.length;
+        return Arrays.equals(array, offset, end, prefix.array, prefix.offset, prefix.end());
+    }
+
+    private int end() {
+        return offset + length;
     }
 
     @Override
     public int compareTo(Bytes other) {
-        return Arrays.compareUnsigned(
-                array,
-                offset,
-                offset + length,
-                other.array,
-                other.offset,
-                other.offset + other.length);
+        return Arrays.compareUnsigned(array, offset, end(), other.array, other.offset, other.end());
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof Bytes that
-                && Arrays.equals(
-                        array,
-                        offset,
-                        offset + length,
-                        that.array,
-                        that.offset,
-                        that.offset + that.length);
+                && Arrays.equals(array, offset, end(), that.array, that.offset, that.end());
     }
 
     @Override

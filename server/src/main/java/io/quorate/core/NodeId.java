@@ -15,12 +15,8 @@ public record NodeId(String name) implements Comparable<NodeId> {
 
     public NodeId {
         if (!isValid(name)) {
-            throw new IllegalArgumentException(
-                    "a node id is 1 to "
-                            + CHARACTERS_MAX
-                            + " of a-z A-Z 0-9 . _ -: '"
-                            + name
-                            + "'");
+            String rule = "a node id is 1 to " + CHARACTERS_MAX + " of a-z A-Z 0-9 . _ -";
+            throw new IllegalArgumentException(rule + ": '" + name + "'");
         }
     }
 
@@ -34,9 +30,7 @@ public record NodeId(String name) implements Comparable<NodeId> {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')
-                || c == '.'
-                || c == '_'
-                || c == '-';
+                || "._-".indexOf(c) >= 0;
     }
 
     @Override

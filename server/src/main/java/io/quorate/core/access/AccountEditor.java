@@ -3,8 +3,10 @@ package io.quorate.core.access;
 import io.quorate.core.Bytes;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -142,17 +144,9 @@ public final class AccountEditor {
         if (isEnabled) return Optional.of(AccountRefusal.USERS_ON);
         isEnabled = true;
         roles.put(ROOT_ROLE, List.of(Grant.of(Right.ROOT)));
-        roles.put(
-                UNRESTRICTED_ROLE,
-                Stream.of(
-                                Right.READ,
-                                Right.WRITE,
-                                Right.LOCK,
-                                Right.LEASE,
-                                Right.OBSERVE,
-                                Right.OPERATE)
-                        .map(Grant::of)
-                        .toList());
+        // This role has every right but BACKUP and ROOT.
+        Set<Right> unrestricted = EnumSet.range(Right.READ, Right.OPERATE);
+        roles.put(UNRESTRICTED_ROLE, unrestricted.stream().map(Grant::of).toList());
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
@@ -187,11 +181,8 @@ public final class AccountEditor {
                 && role.equals(ROOT_ROLE)
                 && !before.hasRoleRoot(User.ROOT))
             return invalid("first add the user 'root', and give it the role 'root'");
-        return user.roles().contains(role)
-                ? put(user.withRoles(its -> its.remove(role)))
-                : refused(
-                        AccountRefusal.Kind.NOT_FOUND,
-                        "user '" + user.name() + "' does not have the role '" + role + "'");
+        if (user.roles().contains(role)) return put(user.withRoles(its -> its.remove(role)));
+        return notFound("user '" + user.name() + "' does not have the role '" + role + "'");
     }
 
     private Optional<AccountRefusal> addKey(User user, AccountChange.AddKey add) {
@@ -227,13 +218,9 @@ public final class AccountEditor {
     private Optional<AccountRefusal> removeGrants(
             String role, List<Grant> held, List<Grant> removed) {
         List<Grant> left = held.stream().filter(grant -> !removed.contains(grant)).toList();
-        return held.containsAll(removed)
-                ? done(() -> roles.put(role, left))
-                : refused(
-                        AccountRefusal.Kind.NOT_FOUND,
-                        "role '"
-                                + role
-                                + "' has no such grant: name it exactly as 'kvctl role list' does");
+        if (held.containsAll(removed)) return done(() -> roles.put(role, left));
+        return notFound(
+                "role '" + role + "' has no such grant: name it exactly as 'kvctl role list' does");
     }
 
     private void addSigningKey(Bytes key) {
@@ -271,18 +258,19 @@ public final class AccountEditor {
     }
 
     private static Optional<AccountRefusal> missing(String what) {
-        return refused(AccountRefusal.Kind.NOT_FOUND, what + " does not exist");
+        return notFound(what + " does not exist");
+    }
+
+    private static Optional<AccountRefusal> notFound(String why) {
+        return Optional.of(new AccountRefusal(AccountRefusal.Kind.NOT_FOUND, why));
     }
 
     private static Optional<AccountRefusal> exists(String what) {
-        return refused(AccountRefusal.Kind.EXISTS, what + " already exists");
+        return Optional.of(
+                new AccountRefusal(AccountRefusal.Kind.EXISTS, what + " already exists"));
     }
 
     private static Optional<AccountRefusal> invalid(String why) {
-        return refused(AccountRefusal.Kind.INVALID, why);
-    }
-
-    private static Optional<AccountRefusal> refused(AccountRefusal.Kind kind, String why) {
-        return Optional.of(new AccountRefusal(kind, why));
+        return Optional.of(new AccountRefusal(AccountRefusal.Kind.INVALID, why));
     }
 }

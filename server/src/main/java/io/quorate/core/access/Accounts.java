@@ -61,15 +61,13 @@ public record Accounts(
 
     /** Whether authentication is on, but anonymous callers have the root permission. */
     public boolean isOpen() {
-        return isEnabled
-                && authorize(Caller.ANONYMOUS, its -> its.has(Right.ROOT)) == Access.ALLOWED;
+        return isEnabled && owner(Caller.ANONYMOUS).isRoot();
     }
 
     /** The owner under which a caller creates and looks up leases and registered clients. */
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;
-        return new Owner(
-                caller.user(), authorize(caller, its -> its.has(Right.ROOT)) == Access.ALLOWED);
+        return Owner.of(caller, privileges(caller));
     }
 
     /** Finds a user by name, with a linear scan. */
@@ -105,14 +103,8 @@ public record Accounts(
 
     /** The accounts of a restored cluster, in which all earlier tokens are invalid. */
     public Accounts restored() {
-        return new Accounts(
-                version,
-                isEnabled,
-                lastUser + RESTORE_JUMP,
-                users,
-                roles,
-                revokedCertificates,
-                List.of());
+        long last = lastUser + RESTORE_JUMP;
+        return new Accounts(version, isEnabled, last, users, roles, revokedCertificates, List.of());
     }
 
     /** Omits the password hashes, because the text may be logged. */

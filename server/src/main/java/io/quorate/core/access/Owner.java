@@ -1,5 +1,7 @@
 package io.quorate.core.access;
 
+import java.util.Optional;
+
 /**
  * The user on whose behalf leases and registered clients are created and looked up. Their ids can
  * be guessed, so they are hidden from other users. Those of user 0 (anonymous, or no user) are
@@ -9,6 +11,11 @@ public record Owner(long user, boolean isRoot) {
 
     /** The owner for the cluster itself, and for every caller while authentication is off. */
     public static final Owner ANYONE = new Owner(0, true);
+
+    /** The owner for a caller, whose privileges are empty if its credential is no longer valid. */
+    public static Owner of(Caller caller, Optional<Privileges> privileges) {
+        return new Owner(caller.user(), privileges.isPresent() && privileges.get().has(Right.ROOT));
+    }
 
     /** Whether this owner can see the leases and registered clients of the given user. */
     public boolean sees(long itsUser) {

@@ -21,7 +21,7 @@ public final class Privileges {
     private final List<List<Grant>> roles;
 
     private final int grants;
-    private final boolean needsRightLock;
+    private final boolean needsLockRight;
 
     /** Cached indexes, newest first. The list is copy-on-write, so any thread may read it. */
     private List<GrantedKeys> indexes = List.of();
@@ -32,8 +32,8 @@ public final class Privileges {
         this(user, roles, false);
     }
 
-    private Privileges(User user, List<List<Grant>> roles, boolean needsRightLock) {
-        this.needsRightLock = needsRightLock;
+    private Privileges(User user, List<List<Grant>> roles, boolean needsLockRight) {
+        this.needsLockRight = needsLockRight;
         int count = 0;
         for (List<Grant> role : roles) count += role.size();
         this.grants = count;
@@ -58,21 +58,21 @@ public final class Privileges {
 
     /** Whether the user has a permission. For a permission on keys, any range is enough. */
     public boolean has(Right right) {
-        return find(grant -> grant.right().includes(right)).isPresent();
+        return hasGrant(grant -> grant.right().includes(right));
     }
 
     public boolean hasAnyRight() {
-        return find(_ -> true).isPresent();
+        return hasGrant(_ -> true);
     }
 
     /** Whether the user may learn that a keyspace exists, and where it lives. */
     public boolean sees(int keyspace) {
-        return find(grant -> grant.right() != Right.LEASE && grant.isIn(keyspace)).isPresent();
+        return hasGrant(grant -> grant.right() != Right.LEASE && grant.isIn(keyspace));
     }
 
     public boolean covers(Right right, int keyspace, Bytes key) {
         return grants <= SCANNED_GRANTS_MAX
-                ? find(grant -> grant.covers(right, keyspace, key)).isPresent()
+                ? hasGrant(grant -> grant.covers(right, keyspace, key))
                 : keys(right, keyspace).contain(key);
     }
 
@@ -102,7 +102,7 @@ public final class Privileges {
         if (covers(Right.LOCK, keyspace, name)) return true;
         Bytes start = followedBy(name, '/');
         Bytes end = followedBy(name, '/' + 1);
-        return !needsRightLock
+        return !needsLockRight
                 && covers(Right.WRITE, keyspace, start, end)
                 && covers(Right.READ, keyspace, start, end);
     }
@@ -136,12 +136,12 @@ public final class Privileges {
         return has(Right.ROOT) || (name.equals(user.name()) && !user.caller().isAnonymous());
     }
 
-    private Optional<Grant> find(Predicate<Grant> wanted) {
+    private boolean hasGrant(Predicate<Grant> wanted) {
         for (List<Grant> role : roles) {
             for (Grant grant : role) {
-                if (wanted.test(grant)) return Optional.of(grant);
+                if (wanted.test(grant)) return true;
             }
         }
-        return Optional.empty();
+        return false;
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.core.command;
 
+import static io.quorate.core.access.AccountEditor.GRANTS_PER_ROLE_MAX;
+import static io.quorate.core.access.AccountEditor.ROLES_PER_USER_MAX;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.AccountEditor;
@@ -26,13 +29,10 @@ final class AccountLimits {
         return switch (change) {
             case AccountChange.Enable _, AccountChange.EnableOpenly _, AccountChange.Disable _ ->
                     Optional.empty();
+            case AccountChange.AddUser add when add.roles().size() > ROLES_PER_USER_MAX ->
+                    Optional.of("a user has at most " + ROLES_PER_USER_MAX + " roles");
             case AccountChange.AddUser(String user, _, List<String> roles) ->
-                    roles.size() > AccountEditor.ROLES_PER_USER_MAX
-                            ? Optional.of(
-                                    "a user has at most "
-                                            + AccountEditor.ROLES_PER_USER_MAX
-                                            + " roles")
-                            : names(user).or(() -> names(roles.toArray(String[]::new)));
+                    names(user).or(() -> names(roles.toArray(String[]::new)));
             case AccountChange.DeleteUser(String user) -> names(user);
             case AccountChange.SetPassword(String user, _) -> names(user);
             case AccountChange.SignOut(String user) -> names(user);
@@ -66,9 +66,8 @@ final class AccountLimits {
     }
 
     private static Optional<String> grants(List<Grant> grants) {
-        if (grants.isEmpty() || grants.size() > AccountEditor.GRANTS_PER_ROLE_MAX) {
-            return Optional.of(
-                    "a request names 1 to " + AccountEditor.GRANTS_PER_ROLE_MAX + " grants");
+        if (grants.isEmpty() || grants.size() > GRANTS_PER_ROLE_MAX) {
+            return Optional.of("a request names 1 to " + GRANTS_PER_ROLE_MAX + " grants");
         }
         long bytes =
                 grants.stream()

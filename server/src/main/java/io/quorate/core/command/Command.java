@@ -25,6 +25,9 @@ public sealed interface Command {
         return this instanceof By by ? by.command() : this;
     }
 
+    /** A command that only members propose, never on behalf of a user. */
+    sealed interface Internal extends Command {}
+
     /** A command that changes keys, with or without a fencing token. */
     sealed interface Write extends Command {}
 
@@ -114,7 +117,7 @@ public sealed interface Command {
      * A step of two-phase commit. Leaders derive steps from applied state, so a step may be late or
      * repeated. Such a step changes nothing.
      */
-    sealed interface TxnStep extends Command {}
+    sealed interface TxnStep extends Internal {}
 
     /**
      * Makes a participant vote. If it votes yes, it locks the keys of its part.
@@ -212,7 +215,7 @@ public sealed interface Command {
      *
      * @param retentionNanos the minimum time for which history is kept, in log time; at least 1
      */
-    record CompactOlder(long retentionNanos) implements Command {}
+    record CompactOlder(long retentionNanos) implements Internal {}
 
     /**
      * Raises the revision to at least this one, and changes no key. Exists from {@link
@@ -232,13 +235,13 @@ public sealed interface Command {
     record CreateRoutedKeyspace(CreateKeyspace keyspace, Route route) implements Command {}
 
     /** Changes a ring in the directory. Has no result, and a stale change has no effect. */
-    record ChangeRing(GroupId ring, RingChange change) implements Command {}
+    record ChangeRing(GroupId ring, RingChange change) implements Internal {}
 
     /** Records the zones of all members in the directory. Exists since cluster version 3. */
-    record SetZones(Zones zones) implements Command {}
+    record SetZones(Zones zones) implements Internal {}
 
     /** Records a new assignment of members to sites. Exists since cluster version 8. */
-    record SetSites(Sites sites) implements Command {}
+    record SetSites(Sites sites) implements Internal {}
 
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
@@ -257,7 +260,7 @@ public sealed interface Command {
      *
      * @param nanos the time since the group began, without the periods that had no leader
      */
-    record Clock(long nanos) implements Command {}
+    record Clock(long nanos) implements Internal {}
 
     /**
      * Advances the time of the log like {@link Clock}, and expires as many due leases as one entry
@@ -266,27 +269,27 @@ public sealed interface Command {
      *
      * @param nanos as in {@link Clock}
      */
-    record ExpireLeases(long nanos) implements Command {}
+    record ExpireLeases(long nanos) implements Internal {}
 
     /**
      * Raises the {@link ClusterVersion} to one that all members understand.
      *
      * @param version at least 1. A version below the cluster's changes nothing
      */
-    record RaiseVersion(int version) implements Command {}
+    record RaiseVersion(int version) implements Internal {}
 
     /**
      * Compares the state hashes that the members reported for an earlier entry. Their next reports
      * will be for this entry.
      */
-    record CompareDigests(DigestReports reports) implements Command {}
+    record CompareDigests(DigestReports reports) implements Internal {}
 
     /**
      * Records which member's state the operator chose to keep after the replicas' states diverged.
      * It holds until the divergence ends, and is ignored if the states have not diverged. From
      * {@link ClusterVersion#WITH_REPAIRS} on.
      */
-    record KeepState(NodeId member) implements Command {}
+    record KeepState(NodeId member) implements Internal {}
 
     /**
      * A user's command, which is authorized when its entry is applied. Like all commands about
@@ -306,5 +309,5 @@ public sealed interface Command {
     record ChangeAccounts(AccountChange change) implements Command {}
 
     /** Copies users and roles from group 1 to another group. An older copy is ignored. */
-    record SetRights(Accounts copy) implements Command {}
+    record SetRights(Accounts copy) implements Internal {}
 }

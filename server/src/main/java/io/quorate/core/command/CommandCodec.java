@@ -9,6 +9,7 @@ import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingCodec;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;

@@ -26,13 +26,8 @@ public final class Keyspaces {
      */
     public static Optional<String> whyInvalidName(String name) {
         if (name.isEmpty()) return Optional.of("the keyspace's name is empty");
-        if (name.length() > NAME_MAX) {
-            return Optional.of(
-                    "the keyspace's name has "
-                            + name.length()
-                            + " characters, and the limit is "
-                            + NAME_MAX);
-        }
+        if (name.length() > NAME_MAX)
+            return Limits.whyTooLong("the keyspace's name", name.length(), "characters", NAME_MAX);
         for (int i = 0; i < name.length(); i++) {
             char at = name.charAt(i);
             boolean isValid = isLetterOrDigit(at) || i > 0 && (at == '.' || at == '_' || at == '-');

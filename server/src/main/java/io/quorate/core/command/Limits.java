@@ -290,15 +290,9 @@ public final class Limits {
 
     /** Why a time to live is out of bounds; empty if it is not. */
     public static Optional<String> whyInvalidTtl(long nanos, long nanosMax) {
-        if (nanos < TTL_NANOS_MIN || nanos > nanosMax) {
-            return Optional.of(
-                    "a time to live is "
-                            + TTL_NANOS_MIN / NANOS_PER_SECOND
-                            + " to "
-                            + nanosMax / NANOS_PER_SECOND
-                            + " seconds");
-        }
-        return Optional.empty();
+        if (nanos >= TTL_NANOS_MIN && nanos <= nanosMax) return Optional.empty();
+        String bounds = TTL_NANOS_MIN / NANOS_PER_SECOND + " to " + nanosMax / NANOS_PER_SECOND;
+        return Optional.of("a time to live is " + bounds + " seconds");
     }
 
     private static Optional<String> whyInvalidRevision(long revision) {
@@ -322,14 +316,7 @@ public final class Limits {
 
     /** Why these bytes cannot be a value; empty if they can. */
     static Optional<String> whyInvalidValue(Bytes value) {
-        if (value.size() > VALUE_BYTES_MAX) {
-            return Optional.of(
-                    "the value has "
-                            + value.size()
-                            + " bytes, and the limit is "
-                            + VALUE_BYTES_MAX);
-        }
-        return Optional.empty();
+        return whyTooLong("the value", value.size(), "bytes", VALUE_BYTES_MAX);
     }
 
     /** Why these bytes cannot be a key; empty if they can. */
@@ -338,15 +325,13 @@ public final class Limits {
         return whyInvalidBound(key);
     }
 
-    /**
-     * Why these bytes cannot be a bound of a range; empty if they can. An empty array means no
-     * bound.
-     */
+    /** Why these bytes cannot be a bound of a range; empty if they can. Empty bytes are valid. */
     public static Optional<String> whyInvalidBound(Bytes key) {
-        if (key.size() > KEY_BYTES_MAX) {
-            return Optional.of(
-                    "the key has " + key.size() + " bytes, and the limit is " + KEY_BYTES_MAX);
-        }
-        return Optional.empty();
+        return whyTooLong("the key", key.size(), "bytes", KEY_BYTES_MAX);
+    }
+
+    static Optional<String> whyTooLong(String what, int size, String unit, int max) {
+        if (size <= max) return Optional.empty();
+        return Optional.of(what + " has " + size + " " + unit + ", and the limit is " + max);
     }
 }

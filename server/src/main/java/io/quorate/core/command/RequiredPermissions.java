@@ -50,19 +50,7 @@ public final class RequiredPermissions {
                     of.isRootOr(user);
             case Command.ChangeAccounts(AccountChange.SignOut(String user)) -> of.isRootOr(user);
             case Command.ChangeAccounts _ -> of.has(Right.ROOT);
-            case Command.By _,
-                    Command.TxnStep _,
-                    Command.SetRights _,
-                    Command.Clock _,
-                    Command.ExpireLeases _,
-                    Command.CompactOlder _,
-                    Command.ChangeRing _,
-                    Command.SetZones _,
-                    Command.SetSites _,
-                    Command.RaiseVersion _,
-                    Command.CompareDigests _,
-                    Command.KeepState _ ->
-                    false;
+            case Command.By _, Command.Internal _ -> false;
         };
     }
 
@@ -98,17 +86,7 @@ public final class RequiredPermissions {
                     Command.AlterRing _,
                     Command.DeleteKeyspace _,
                     Command.ChangeAccounts _,
-                    Command.TxnStep _,
-                    Command.SetRights _,
-                    Command.Clock _,
-                    Command.ExpireLeases _,
-                    Command.CompactOlder _,
-                    Command.ChangeRing _,
-                    Command.SetZones _,
-                    Command.SetSites _,
-                    Command.RaiseVersion _,
-                    Command.CompareDigests _,
-                    Command.KeepState _ ->
+                    Command.Internal _ ->
                     true;
         };
     }
@@ -140,18 +118,17 @@ public final class RequiredPermissions {
     }
 
     private static boolean isOfLocks(Command.Write write, Privileges of) {
-        return of.has(Right.LEASE)
-                && switch (write) {
-                    case Command.MultiTxn _ -> false;
-                    case Command.Fenced(Fence fence, Command.Change change) ->
-                            of.coversLockOf(fence.keyspace(), fence.key()) && isOfLocks(change, of);
-                    case Command.Change change ->
-                            keys(change)
-                                    .allMatch(
-                                            its ->
-                                                    its instanceof Keys.One(int keyspace, Bytes key)
-                                                            && of.coversLockOf(keyspace, key));
-                };
+        if (!of.has(Right.LEASE)) return false;
+        return switch (write) {
+            case Command.MultiTxn _ -> false;
+            case Command.Fenced(Fence fence, Command.Change change) ->
+                    of.coversLockOf(fence.keyspace(), fence.key()) && isOfLocks(change, of);
+            case Command.Change change -> keys(change).allMatch(keys -> isLockKey(keys, of));
+        };
+    }
+
+    private static boolean isLockKey(Keys keys, Privileges of) {
+        return keys instanceof Keys.One one && of.coversLockOf(one.keyspace(), one.key());
     }
 
     static Stream<Keys> keys(Operation operation) {

@@ -3,8 +3,11 @@ package io.quorate.core.command;
 import io.quorate.core.Bytes;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Limits on transactions, which are checked before the proposal. Beside sizes, there is one rule:
@@ -61,27 +64,15 @@ final class TxnLimits {
     }
 
     private Optional<String> whyInvalidWhole(Command.Txn txn) {
-        return whyInvalid(txn, 1)
-                .or(
-                        () ->
-                                new ChangedKeys()
-                                        .findDuplicate(txn)
-                                        .map(
-                                                key ->
-                                                        "the transaction changes a key twice: "
-                                                                + printable(key)));
+        Optional<String> error = whyInvalid(txn, 1);
+        if (error.isPresent()) return error;
+        Optional<Bytes> duplicate = new ChangedKeys().findDuplicate(txn);
+        return duplicate.map(key -> "the transaction changes a key twice: " + printable(key));
     }
 
     private static Optional<String> whyTooLong(Command txn) {
         int bytes = CommandCodec.encode(txn).size();
-        if (bytes > Limits.CHANGE_BYTES_MAX) {
-            return Optional.of(
-                    "the transaction has "
-                            + bytes
-                            + " bytes, and the limit is "
-                            + Limits.CHANGE_BYTES_MAX);
-        }
-        return Optional.empty();
+        return Limits.whyTooLong("the transaction", bytes, "bytes", Limits.CHANGE_BYTES_MAX);
     }
 
     /** Formats a key for an error message: as text if it is printable, else in hexadecimal. */
@@ -109,38 +100,26 @@ final class TxnLimits {
     }
 
     private Optional<String> tooLong(String what, List<?> list) {
-        if (list.size() > Limits.TXN_LIST_MAX) {
-            return Optional.of(
-                    "a list has "
-                            + list.size()
-                            + " "
-                            + what
-                            + ", and the limit is "
-                            + Limits.TXN_LIST_MAX);
-        }
         total += list.size();
-        return total > Limits.TXN_TOTAL_MAX
-                ? Optional.of(
-                        "the transaction has more than "
-                                + Limits.TXN_TOTAL_MAX
-                                + " conditions and operations in all")
-                : Optional.empty();
+        Optional<String> error =
+                Limits.whyTooLong("a list", list.size(), what, Limits.TXN_LIST_MAX);
+        if (error.isPresent() || total <= Limits.TXN_TOTAL_MAX) return error;
+        return Optional.of(
+                "the transaction has more than "
+                        + Limits.TXN_TOTAL_MAX
+                        + " conditions and operations in all");
     }
 
     private static Optional<String> whyInvalid(Compare compare) {
-        return Limits.whyInvalid(compare.keys())
-                .or(
-                        () ->
-                                switch (compare.test()) {
-                                    case Compare.Test.Value value ->
-                                            Limits.whyInvalidValue(value.operand());
-                                    case Compare.Test.Number number ->
-                                            number.operand() < 0
-                                                    ? Optional.of(
-                                                            "a condition compares with a number"
-                                                                    + " over 2^63")
-                                                    : Optional.empty();
-                                });
+        Optional<String> badKeys = Limits.whyInvalid(compare.keys());
+        if (badKeys.isPresent()) return badKeys;
+        return switch (compare.test()) {
+            case Compare.Test.Value value -> Limits.whyInvalidValue(value.operand());
+            case Compare.Test.Number number ->
+                    number.operand() < 0
+                            ? Optional.of("a condition compares with a number over 2^63")
+                            : Optional.empty();
+        };
     }
 
     private Optional<String> whyInvalid(List<Operation> operations, int depth) {
@@ -159,5 +138,82 @@ final class TxnLimits {
     private static Optional<String> whyInvalid(Query query) {
         if (query.limit() < 1) return Optional.of("the limit of a read is less than 1");
         return Limits.whyInvalid(query.keys());
+    }
+
+    /** The keys that any branch of a transaction changes, used to detect duplicate writes. */
+    static final class ChangedKeys {
+
+        private final Set<Keys.One> put = new LinkedHashSet<>();
+        private final Set<Keys.One> deleted = new LinkedHashSet<>();
+        private final List<Keys.Range> deletedRanges = new ArrayList<>();
+
+        /**
+         * Finds a key that one path through the transaction changes twice. Also records its keys.
+         */
+        Optional<Bytes> findDuplicate(Command.Txn txn) {
+            var success = new ChangedKeys();
+            Optional<Bytes> found = success.findDuplicate(txn.success());
+            if (found.isPresent()) return found;
+            var failure = new ChangedKeys();
+            found = failure.findDuplicate(txn.failure());
+            if (found.isPresent()) return found;
+            found = findConflict(success).or(() -> findConflict(failure));
+            addAll(success);
+            addAll(failure);
+            return found;
+        }
+
+        private Optional<Bytes> findDuplicate(List<Operation> operations) {
+            for (Operation operation : operations) {
+                Optional<Bytes> found =
+                        switch (operation) {
+                            case Command.Txn nested -> findDuplicate(nested);
+                            case Command.Put put -> addPut(new Keys.One(put.keyspace(), put.key()));
+                            case Command.Delete delete -> addDelete(delete.keys());
+                            case Query _ -> Optional.empty();
+                        };
+                if (found.isPresent()) return found;
+            }
+            return Optional.empty();
+        }
+
+        private Optional<Bytes> addPut(Keys.One key) {
+            return deletes(key) || !put.add(key) ? Optional.of(key.key()) : Optional.empty();
+        }
+
+        private Optional<Bytes> addDelete(Keys keys) {
+            var changed = new ChangedKeys();
+            switch (keys) {
+                case Keys.One one -> changed.deleted.add(one);
+                case Keys.Range range -> changed.deletedRanges.add(range);
+            }
+            addAll(changed);
+            return findConflict(changed);
+        }
+
+        private void addAll(ChangedKeys others) {
+            put.addAll(others.put);
+            deleted.addAll(others.deleted);
+            deletedRanges.addAll(others.deletedRanges);
+        }
+
+        /** Finds a key that is put in one of the two sets, and put or deleted in the other. */
+        private Optional<Bytes> findConflict(ChangedKeys others) {
+            for (Keys.One key : others.put) {
+                if (put.contains(key) || deletes(key)) return Optional.of(key.key());
+            }
+            for (Keys.One key : put) {
+                if (others.deletes(key)) return Optional.of(key.key());
+            }
+            return Optional.empty();
+        }
+
+        private boolean deletes(Keys.One key) {
+            if (deleted.contains(key)) return true;
+            for (Keys.Range range : deletedRanges) {
+                if (range.keyspace() == key.keyspace() && range.contains(key.key())) return true;
+            }
+            return false;
+        }
     }
 }

@@ -15,8 +15,8 @@ import io.quorate.core.store.RowWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * The locations of all keyspaces outside group 1, and the zones and sites of the members.
@@ -71,32 +71,21 @@ public record Directory(
     /** This directory with one more location, which gets the next group number. */
     public Directory with(Keyspace keyspace, Route route) {
         var location = new KeyspaceLocation(new GroupId(last.value() + 1), keyspace, route);
-        return new Directory(
-                version + 1,
-                location.group(),
-                Stream.concat(locations.stream(), Stream.of(location)).toList(),
-                zones,
-                sites);
+        var all = new ArrayList<>(locations);
+        all.add(location);
+        return new Directory(version + 1, location.group(), all, zones, sites);
     }
 
     /** This directory without a keyspace's location; unchanged if it has none. */
     public Directory without(int keyspace) {
-        List<KeyspaceLocation> left =
-                locations.stream()
-                        .filter(location -> location.keyspace().id() != keyspace)
-                        .toList();
-        return left.size() == locations.size()
-                ? this
-                : new Directory(version + 1, last, left, zones, sites);
+        return with(locations.stream().filter(it -> it.keyspace().id() != keyspace).toList());
     }
 
     /** This directory after a ring change; unchanged if the change has no effect. */
     public Directory after(Command.ChangeRing command, Members cluster) {
-        return withEach(
-                location ->
-                        location.group().equals(command.ring())
-                                ? location.after(command.change(), cluster, zones)
-                                : location);
+        return changing(
+                location -> location.group().equals(command.ring()),
+                location -> location.after(command.change(), cluster, zones));
     }
 
     /**
@@ -104,15 +93,17 @@ public record Directory(
      * that its ring should change to.
      */
     public Directory altered(Keyspace keyspace, Optional<Ring.Target> target) {
-        return withEach(
-                location ->
-                        location.keyspace().id() == keyspace.id()
-                                ? location.altered(keyspace, target)
-                                : location);
+        return changing(
+                location -> location.keyspace().id() == keyspace.id(),
+                location -> location.altered(keyspace, target));
     }
 
-    private Directory withEach(UnaryOperator<KeyspaceLocation> change) {
-        List<KeyspaceLocation> next = locations.stream().map(change).toList();
+    private Directory changing(
+            Predicate<KeyspaceLocation> which, UnaryOperator<KeyspaceLocation> change) {
+        return with(locations.stream().map(it -> which.test(it) ? change.apply(it) : it).toList());
+    }
+
+    private Directory with(List<KeyspaceLocation> next) {
         return next.equals(locations) ? this : new Directory(version + 1, last, next, zones, sites);
     }
 
@@ -147,12 +138,8 @@ public record Directory(
      * @param epoch the epoch that ends
      */
     public Directory inNextEpoch(Members members, long epoch) {
-        return new Directory(
-                version + 1,
-                unusedNumber(),
-                locations,
-                zones,
-                sites.promoted(members.ids(), epoch));
+        Sites promoted = sites.promoted(members.ids(), epoch);
+        return new Directory(version + 1, unusedNumber(), locations, zones, promoted);
     }
 
     /**
@@ -179,11 +166,8 @@ public record Directory(
      * report a new one.
      */
     public Directory restored(long clusterId) {
-        return new Directory(
-                version + 1,
-                unusedNumber(),
-                locations.stream().map(location -> location.restored(clusterId)).toList(),
-                zones);
+        var restored = locations.stream().map(location -> location.restored(clusterId)).toList();
+        return new Directory(version + 1, unusedNumber(), restored, zones);
     }
 
     /** Encodes the directory. Equal directories have equal bytes. */

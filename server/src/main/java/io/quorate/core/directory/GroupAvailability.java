@@ -77,25 +77,18 @@ public record GroupAvailability(
     /** The likely reason why the group's membership does not yet match the cluster's. */
     public String whyBehind(Members cluster) {
         if (!hasLeader) return shortage(up).isPresent() ? noElection() : "has no leader";
+        Optional<String> shortage = shortage(cluster.voters(), up);
+        if (shortage.isPresent()) return shortage.get();
         SortedSet<NodeId> newcomers = without(cluster.voters(), voters);
-        return shortage(cluster.voters(), up)
-                .orElseGet(
-                        () ->
-                                newcomers.isEmpty()
-                                        ? "is changing its members"
-                                        : "waits for "
-                                                + NodeId.join(newcomers)
-                                                + " to catch up"
-                                                + remark("down", without(newcomers, up)));
+        if (newcomers.isEmpty()) return "is changing its members";
+        String down = remark("down", without(newcomers, up));
+        return "waits for " + NodeId.join(newcomers) + " to catch up" + down;
     }
 
     private String noElection() {
-        return "has no leader, and needs "
-                + needed(voters)
-                + " of "
-                + voters.size()
-                + " voters to elect one"
-                + remark("down", without(allVoters(), up));
+        String quorum = needed(voters) + " of " + voters.size() + " voters";
+        String down = remark("down", without(allVoters(), up));
+        return "has no leader, and needs " + quorum + " to elect one" + down;
     }
 
     private SortedSet<NodeId> allVoters() {

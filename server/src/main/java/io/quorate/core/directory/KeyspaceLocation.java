@@ -81,11 +81,9 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
     /** Whether this is a ring that has no complete replica on any of the given nodes. */
     public boolean isLostWithAllBut(Collection<NodeId> left) {
-        return ring().filter(
-                        its ->
-                                Collections.disjoint(left, its.at(Ring.Stage.FULL))
-                                        && Collections.disjoint(left, its.at(Ring.Stage.RETIRING)))
-                .isPresent();
+        return route instanceof Route.OnRing(Ring ring)
+                && Collections.disjoint(left, ring.at(Ring.Stage.FULL))
+                && Collections.disjoint(left, ring.at(Ring.Stage.RETIRING));
     }
 
     /** This location with a new, empty ring that replaces the lost one. */

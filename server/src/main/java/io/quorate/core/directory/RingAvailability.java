@@ -124,14 +124,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     private String count(int replicas) {
-        String quorums = " for R=" + ring.settings().r() + " W=" + ring.settings().w();
-        int copies = ring.settings().copies();
-        return "would have "
-                + replicas
-                + " of "
-                + copies
-                + " replicas, and needs "
-                + needed()
-                + quorums;
+        String left = replicas + " of " + ring.settings().copies() + " replicas";
+        String quorums = "R=" + ring.settings().r() + " W=" + ring.settings().w();
+        return "would have " + left + ", and needs " + needed() + " for " + quorums;
     }
 }

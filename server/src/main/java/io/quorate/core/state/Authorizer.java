@@ -4,7 +4,6 @@ import io.quorate.core.access.Access;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.Owner;
 import io.quorate.core.access.Privileges;
-import io.quorate.core.access.Right;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
@@ -60,10 +59,7 @@ final class Authorizer {
         Optional<Privileges> user = accounts.privileges(request.caller());
         if (version.now() < ClusterVersion.WITH_ETCD_USERS)
             user = user.map(Privileges::needingRightLock);
-        var owner =
-                new Owner(
-                        request.caller().user(),
-                        user.filter(its -> its.has(Right.ROOT)).isPresent());
+        Owner owner = Owner.of(request.caller(), user);
         Access access =
                 user.map(its -> its.authorize(of -> RequiredPermissions.areMet(request, of)))
                         .orElse(Access.UNAUTHENTICATED);

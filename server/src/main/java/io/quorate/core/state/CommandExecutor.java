@@ -3,7 +3,7 @@ package io.quorate.core.state;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Owner;
-import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Compare;
 import io.quorate.core.command.Fence;

@@ -1,7 +1,7 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;

@@ -49,7 +49,7 @@ public final class RowWriter {
     /** Writes bytes without a length prefix. */
     public RowWriter raw(Bytes bytes) {
         reserve(bytes.size());
-        System.arraycopy(bytes.array(), bytes.arrayOffset(), to, at, bytes.size());
+        bytes.copyTo(to, at);
         at += bytes.size();
         return this;
     }

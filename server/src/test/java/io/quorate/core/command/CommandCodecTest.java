@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -151,6 +151,6 @@ public final class RandomCommands {
 
     public static boolean changesAKeyTwice(Command command) {
         return command instanceof Command.Txn txn
-                && new ChangedKeys().findDuplicate(txn).isPresent();
+                && new TxnLimits.ChangedKeys().findDuplicate(txn).isPresent();
     }
 }

@@ -22,6 +22,7 @@ import io.quorate.core.access.Caller;
 import io.quorate.core.access.Grant;
 import io.quorate.core.access.Right;
 import io.quorate.core.access.User;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

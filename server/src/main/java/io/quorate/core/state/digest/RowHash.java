@@ -38,23 +38,19 @@ final class RowHash {
         int length = Integer.BYTES + key.size() + first.size() + second.size();
         if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + USUAL_BYTES];
         BigEndian.putInt(scratch, 0, key.size());
-        copy(key, Integer.BYTES);
-        copy(first, Integer.BYTES + key.size());
-        copy(second, length - second.size());
+        key.copyTo(scratch, Integer.BYTES);
+        first.copyTo(scratch, Integer.BYTES + key.size());
+        second.copyTo(scratch, length - second.size());
         Digest hash = murmur(length, family.ordinal());
         if (scratch.length > RETAINED_BYTES_MAX) scratch = new byte[USUAL_BYTES];
         return hash;
-    }
-
-    private void copy(Bytes from, int at) {
-        System.arraycopy(from.array(), from.arrayOffset(), scratch, at, from.size());
     }
 
     /** Plain MurmurHash3_x64_128 of the input. */
     Digest of(Bytes input, int seed) {
         int length = input.size();
         if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + BLOCK_BYTES];
-        copy(input, 0);
+        input.copyTo(scratch, 0);
         return murmur(length, seed);
     }
 

@@ -238,7 +238,7 @@ public final class RowLayout {
     public static Bytes historyKeyOf(Bytes latest, long supersedingRevision) {
         int size = latest.size();
         byte[] to = new byte[size + Long.BYTES];
-        System.arraycopy(latest.array(), latest.arrayOffset(), to, 0, size);
+        latest.copyTo(to, 0);
         BigEndian.putLong(to, size, supersedingRevision);
         return Bytes.wrap(to);
     }
@@ -383,7 +383,7 @@ public final class RowLayout {
         byte[] to = new byte[head + key.size() + zeros + END_BYTES];
         writeKeyspace(to, keyspace);
         if (zeros == 0) {
-            System.arraycopy(from, first, to, head, key.size());
+            key.copyTo(to, head);
         } else {
             int at = head;
             for (int i = first; i < last; i++) {

@@ -174,16 +174,11 @@ final class RowRingBuffer {
     }
 
     private boolean holds(int at, Bytes key) {
-        int size = key.size();
+        if (intAt(at + KEY_LENGTH) != key.size()) return false;
         int from = offset(at) + HEADER_BYTES;
-        return intAt(at + KEY_LENGTH) == size
-                && Arrays.equals(
-                        segment(at),
-                        from,
-                        from + size,
-                        key.array(),
-                        key.arrayOffset(),
-                        key.arrayOffset() + size);
+        int first = key.arrayOffset();
+        int size = key.size();
+        return Arrays.equals(segment(at), from, from + size, key.array(), first, first + size);
     }
 
     private int bucket(int hash) {
@@ -228,6 +223,6 @@ final class RowRingBuffer {
     }
 
     private void copy(Bytes from, int at) {
-        System.arraycopy(from.array(), from.arrayOffset(), segment(at), offset(at), from.size());
+        from.copyTo(segment(at), offset(at));
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.core.state.table;
 import io.quorate.core.Bytes;
 import io.quorate.core.SplitMix64;
 import io.quorate.core.access.Owner;
-import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;

@@ -1,6 +1,6 @@
 package io.quorate.core.state.table;
 
-import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.command.Limits;
 
 import java.util.Map;
