@@ -421,7 +421,7 @@ public final class RocksStore implements Store {
         batch.put(
                 ColumnFamily.META,
                 RowLayout.FORMAT_KEY,
-                RowLayout.format(RowLayout.FORMAT_OF_VERSION_1));
+                RowLayout.varint(RowLayout.FORMAT_OF_VERSION_1));
         InvariantViolation.require(write(batch), "a fresh store refuses its first row");
     }
 

@@ -137,16 +137,13 @@ public final class KeyValueMachine {
         this.cache = cache.newSharedCache();
         this.batch = another.batch();
         empty.clear();
-        RowLayout.Applied found =
-                meta(RowLayout.APPLIED_KEY)
-                        .map(RowLayout.Applied::decode)
-                        .orElse(RowLayout.Applied.NOTHING);
+        RowLayout.Applied found = RowLayout.Applied.of(store);
         this.applied = found.id();
         this.pending = new BatchChanges(store, cache, empty, found.revision());
         this.history = new CompactionTable(store);
         this.jumps = RevisionJumps.of(store);
         events.clear();
-        this.epoch = meta(RowLayout.EPOCH_KEY).map(RowLayout::epoch).orElse(0L);
+        this.epoch = RowLayout.epoch(store);
         this.idBase = InitialState.idBase(store);
         this.idsSkipped = LastPromotion.of(store).idsSkipped();
         this.digest = new IncrementalDigest(store);
@@ -212,10 +209,6 @@ public final class KeyValueMachine {
         return isBegun;
     }
 
-    private Optional<Bytes> meta(Bytes key) {
-        return store.get(ColumnFamily.META, key);
-    }
-
     /**
      * The digest of the live state. It is equal on all replicas that have applied the same entries.
      */
@@ -262,7 +255,7 @@ public final class KeyValueMachine {
 
     /** The cluster version, as of the last applied entry. */
     public int clusterVersion() {
-        return version.version();
+        return version.committed();
     }
 
     /** Whether this is the state of group 1. */
@@ -398,10 +391,7 @@ public final class KeyValueMachine {
         }
         LogId last = entries.get(outcomes.size() - 1).id();
         for (StateTable table : tables) table.write(batch);
-        batch.put(
-                ColumnFamily.META,
-                RowLayout.APPLIED_KEY,
-                new RowLayout.Applied(last, pending.revision()).encode());
+        new RowLayout.Applied(last, pending.revision()).write(batch);
         executor.endBatch();
         if (!store.writeAndClear(batch)) {
             events.clear();

@@ -71,7 +71,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
      * Records the epoch and the revisions that it skips, at which reads and watches are refused.
      */
     void write(long lastRevision, Store store, IncrementalDigest digest, StoreBatch batch) {
-        digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.epoch(number));
+        digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(number));
         batch.put(
                 ColumnFamily.META,
                 RevisionJumps.KEY,

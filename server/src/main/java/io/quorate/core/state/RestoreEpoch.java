@@ -2,7 +2,6 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.access.AccountCodec;
-import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.IncrementalDigest;
@@ -13,11 +12,11 @@ import io.quorate.core.state.mvcc.PurgeScan;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.table.AccountTable;
-import io.quorate.core.state.table.ClientRows;
+import io.quorate.core.state.table.ClientTable;
 import io.quorate.core.state.table.CorruptionCheckTable;
 import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
-import io.quorate.core.state.table.KeyspaceRows;
+import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.txn.TxnRows;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
@@ -69,7 +68,7 @@ final class RestoreEpoch {
      * Removes the history that an unfinished {@link BulkDeletion} had written before the backup.
      */
     private boolean removeUnfinishedHistory() {
-        long revision = saved().revision() + 1;
+        long revision = RowLayout.Applied.of(store).revision() + 1;
         ChangeId first = ChangeId.first(revision);
         ChangeId end = ChangeId.first(revision + 1);
         try (StoreView view = store.view()) {
@@ -87,22 +86,17 @@ final class RestoreEpoch {
         return write(() -> rows.remove(batch));
     }
 
-    private RowLayout.Applied saved() {
-        return store.get(ColumnFamily.META, RowLayout.APPLIED_KEY)
-                .map(RowLayout.Applied::decode)
-                .orElse(RowLayout.Applied.NOTHING);
-    }
-
     private boolean removeClientsAndTxns() {
         try (StoreView view = store.view()) {
-            return delete(view, ClientRows.begin(), ClientRows.end())
-                    && delete(view, ClientRows.outcomesBegin(), ClientRows.outcomesEnd())
-                    && delete(view, TxnRows.BEGIN, TxnRows.END);
+            return deleteRows(view, ClientTable.CLIENT)
+                    && deleteRows(view, ClientTable.OUTCOME)
+                    && deleteRows(view, TxnRows.LETTER);
         }
     }
 
-    private boolean delete(StoreView view, Bytes from, Bytes to) {
-        try (StoreCursor rows = view.cursor(ColumnFamily.META, from, to)) {
+    private boolean deleteRows(StoreView view, char letter) {
+        Bytes end = RowLayout.prefix(letter + 1);
+        try (StoreCursor rows = view.cursor(ColumnFamily.META, RowLayout.prefix(letter), end)) {
             while (rows.isValid()) {
                 if (!write(() -> deleteSome(rows))) return false;
             }
@@ -117,32 +111,21 @@ final class RestoreEpoch {
     }
 
     private void beginRows() {
-        new CorruptionCheckTable(store).clear(batch);
+        CorruptionCheckTable.clear(batch);
         digest.delete(batch, RowLayout.MEMBERS_KEY);
-        long epoch =
-                store.get(ColumnFamily.META, RowLayout.EPOCH_KEY).map(RowLayout::epoch).orElse(0L);
-        NewEpoch next = NewEpoch.ofRestore(epoch, clusterId);
-        RowLayout.Applied saved = saved();
+        NewEpoch next = NewEpoch.ofRestore(RowLayout.epoch(store), clusterId);
+        RowLayout.Applied saved = RowLayout.Applied.of(store);
         next.write(saved.revision(), store, digest, batch);
-        store.get(ColumnFamily.META, DirectoryTable.KEY)
+        store.meta(DirectoryTable.KEY)
                 .map(row -> Directory.decode(row).restored(clusterId).encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
         restoreAccounts();
-        int keyspaces =
-                store.get(ColumnFamily.META, KeyspaceRows.LAST_KEY)
-                        .map(KeyspaceRows::last)
-                        .orElse(Keyspaces.DEFAULT);
-        int keyspacesFrom = Math.min(keyspaces, Integer.MAX_VALUE - next.keyspacesJump());
-        digest.put(
-                batch,
-                KeyspaceRows.LAST_KEY,
-                KeyspaceRows.last(keyspacesFrom + next.keyspacesJump()));
-        long revision = saved.revision() + next.jump();
+        var keyspaces = new KeyspaceTable(store, digest);
+        keyspaces.skipNumbers(next.keyspacesJump());
+        keyspaces.write(batch);
+
         var last = new LogId(saved.id().term(), saved.id().index() + next.jump());
-        batch.put(
-                ColumnFamily.META,
-                RowLayout.APPLIED_KEY,
-                new RowLayout.Applied(last, revision).encode());
+        new RowLayout.Applied(last, saved.revision() + next.jump()).write(batch);
     }
 
     /**
@@ -150,7 +133,7 @@ final class RestoreEpoch {
      * 1's.
      */
     private void restoreAccounts() {
-        Optional<Bytes> row = store.get(ColumnFamily.META, AccountTable.KEY);
+        Optional<Bytes> row = store.meta(AccountTable.KEY);
         if (row.isEmpty()) return;
         digest.set(
                 batch,

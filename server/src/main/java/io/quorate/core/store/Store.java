@@ -3,6 +3,7 @@ package io.quorate.core.store;
 import io.quorate.core.Bytes;
 
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * The interface to the database below the state machine: four column families of rows in unsigned
@@ -23,6 +24,19 @@ public interface Store extends AutoCloseable {
 
     /** The current value of a row. */
     Optional<Bytes> get(ColumnFamily family, Bytes key);
+
+    /** The current value of a row of {@link ColumnFamily#META}. */
+    default Optional<Bytes> meta(Bytes key) {
+        return get(ColumnFamily.META, key);
+    }
+
+    /** Passes the key and value of each row of META in a half-open range to an action. */
+    default void forEachMeta(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> action) {
+        try (StoreView view = view();
+                StoreCursor rows = view.cursor(ColumnFamily.META, from, to)) {
+            for (; rows.isValid(); rows.next()) action.accept(rows.key(), rows.value());
+        }
+    }
 
     /** An empty batch for this store. It can be filled, written and cleared again and again. */
     StoreBatch batch();

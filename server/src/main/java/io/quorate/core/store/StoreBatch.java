@@ -2,6 +2,8 @@ package io.quorate.core.store;
 
 import io.quorate.core.Bytes;
 
+import java.util.Optional;
+
 /**
  * Changes that a store makes all at once or not at all. If a row is changed twice, the later change
  * wins. Calls copy the given bytes before they return.
@@ -15,6 +17,12 @@ public interface StoreBatch {
 
     /** Sets a row to a value in several parts, so that the caller need not join them. */
     void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third);
+
+    /** Sets a row, or removes it if the value is empty. */
+    default void set(ColumnFamily family, Bytes key, Optional<Bytes> value) {
+        if (value.isPresent()) put(family, key, value.get());
+        else delete(family, key);
+    }
 
     /** Removes a row if it is there. */
     void delete(ColumnFamily family, Bytes key);

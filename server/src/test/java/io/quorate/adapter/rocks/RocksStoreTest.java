@@ -57,7 +57,7 @@ class RocksStoreTest extends StoreContract {
     @Test
     void saysThatItIsNewer() {
         StoreBatch batch = store.batch();
-        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.format(RowLayout.FORMAT + 1));
+        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.varint(RowLayout.FORMAT + 1));
         store.write(batch);
         store.flush();
         store.close();

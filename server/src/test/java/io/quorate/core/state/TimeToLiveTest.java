@@ -208,7 +208,7 @@ class TimeToLiveTest {
         try (StoreView view = store.view();
                 StoreCursor rows =
                         view.cursor(
-                                ColumnFamily.META, LeaseRows.attachedBegin(0), LeaseRows.end())) {
+                                ColumnFamily.META, LeaseRows.attachedBegin(0), Bytes.utf8("m"))) {
             assertFalse(rows.isValid());
         }
     }

@@ -53,8 +53,8 @@ public final class DigestCoverage {
      * @return false if the store cannot accept the write now
      */
     public static boolean computeIfMissing(Store store) {
-        boolean isNew = store.get(ColumnFamily.META, RowLayout.APPLIED_KEY).isEmpty();
-        if (isNew || store.get(ColumnFamily.META, KEY).isPresent()) return true;
+        boolean isNew = store.meta(RowLayout.APPLIED_KEY).isEmpty();
+        if (isNew || store.meta(KEY).isPresent()) return true;
         Digest digest;
         try (var scan = new DigestScan(store.view())) {
             while (scan.readMore(Long.MAX_VALUE)) {}
@@ -65,7 +65,7 @@ public final class DigestCoverage {
         batch.put(
                 ColumnFamily.META,
                 RowLayout.FORMAT_KEY,
-                RowLayout.format(RowLayout.FORMAT_OF_VERSION_1));
+                RowLayout.varint(RowLayout.FORMAT_OF_VERSION_1));
         return store.write(batch);
     }
 }

@@ -42,9 +42,9 @@ public final class IncrementalDigest implements StateTable {
      * DigestCoverage#computeIfMissing} has to run first.
      */
     public IncrementalDigest(Store store) {
-        Optional<Bytes> row = store.get(ColumnFamily.META, DigestCoverage.KEY);
+        Optional<Bytes> row = store.meta(DigestCoverage.KEY);
         InvariantViolation.require(
-                row.isPresent() || store.get(ColumnFamily.META, RowLayout.APPLIED_KEY).isEmpty(),
+                row.isPresent() || store.meta(RowLayout.APPLIED_KEY).isEmpty(),
                 "a state has no digest");
         committed = row.map(Digest::decode).orElse(Digest.NOTHING);
         this.store = store;
@@ -109,15 +109,9 @@ public final class IncrementalDigest implements StateTable {
      * Writes or removes a row of META, at most once per batch. No other code may write that row.
      */
     public void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
-        replaced(
-                key,
-                cachedRows.containsKey(key)
-                        ? cachedRows.get(key)
-                        : store.get(ColumnFamily.META, key),
-                value);
+        replaced(key, cachedRows.containsKey(key) ? cachedRows.get(key) : store.meta(key), value);
         setInBatch.put(key, value);
-        if (value.isPresent()) batch.put(ColumnFamily.META, key, value.get());
-        else batch.delete(ColumnFamily.META, key);
+        batch.set(ColumnFamily.META, key, value);
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.Varints;
 
 import java.util.NavigableMap;
@@ -38,14 +40,14 @@ import java.util.TreeMap;
  *       NewEpoch}); a group other than 1 begins with that of group 1
  *   <li>{@code 't'}: the time of the log
  *   <li>{@code 'c', client} and {@code 'o', client, sequence}: a registered client, and the outcome
- *       of its write ({@code ClientRows})
+ *       of its write ({@code ClientTable})
  *   <li>{@code 'l', lease} and {@code 'k', lease, keyspace, key}: a lease, and each attached key
  *       ({@code LeaseRows})
  *   <li>{@code 'p'} and {@code 'p' 'm'}: the revision before which the history is compacted, if it
  *       is, and the revisions at some times of the log ({@code CompactionTable})
  *   <li>{@code 'p' 'j'}: the skipped revisions ({@code RevisionJumps})
  *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@code
- *       KeyspaceRows})
+ *       KeyspaceTable})
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
  *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})
@@ -88,21 +90,6 @@ public final class RowLayout {
     /** The row of {@link ColumnFamily#META} with the epoch, as eight bytes. */
     public static final Bytes EPOCH_KEY = Bytes.utf8("e");
 
-    /**
-     * The row of {@link ColumnFamily#META} with the log time (the replicated clock), as eight
-     * bytes.
-     */
-    public static final Bytes TIME_KEY = Bytes.utf8("t");
-
-    /** The row of {@link ColumnFamily#META} with the revision before which history is compacted. */
-    public static final Bytes COMPACTED_KEY = Bytes.utf8("p");
-
-    /**
-     * The row of {@link ColumnFamily#META} with the time marks, which pair a time of the replicated
-     * clock with the newest revision at that time.
-     */
-    public static final Bytes MARKS_KEY = Bytes.utf8("pm");
-
     private static final int KEYSPACE_OF_ONE_BYTE_MAX = 0xFE;
     private static final byte KEYSPACE_OF_FOUR_BYTES = (byte) 0xFF;
     private static final byte ZERO = 0;
@@ -113,10 +100,10 @@ public final class RowLayout {
 
     private RowLayout() {}
 
-    /** The value of {@link #FORMAT_KEY}. */
-    public static Bytes format(int format) {
-        byte[] to = new byte[Varints.bytes(format)];
-        Varints.write(to, 0, format);
+    /** Encodes a number as a row's value, in as few bytes as it needs. */
+    public static Bytes varint(int number) {
+        byte[] to = new byte[Varints.bytes(number)];
+        Varints.write(to, 0, number);
         return Bytes.wrap(to);
     }
 
@@ -125,46 +112,26 @@ public final class RowLayout {
         return new RowReader(value, "the format row").intVarint();
     }
 
-    /** Encodes a {@link ClusterVersion} as a row's value. */
-    public static Bytes version(int version) {
-        return format(version);
+    /** Encodes a number as a row's value, in eight bytes. */
+    public static Bytes eightBytes(long number) {
+        return new RowWriter(Long.BYTES).fixedLong(number).done();
     }
 
-    /** Decodes a cluster version from a row's value. */
-    public static int version(Bytes value) {
-        return new RowReader(value, "the version row").intVarint();
+    /** The number in a row of META that holds {@link #eightBytes}; 0 if there is no such row. */
+    public static long number(Store store, Bytes key) {
+        return store.meta(key).map(row -> BigEndian.getLong(row, 0)).orElse(0L);
     }
 
-    /** The value of {@link #EPOCH_KEY}. */
-    public static Bytes epoch(long epoch) {
-        return eightBytes(epoch);
+    /** The first key of the META rows that begin with a letter. The next letter ends them. */
+    public static Bytes prefix(int letter) {
+        return Bytes.wrap(new byte[] {(byte) letter});
     }
 
-    /** The value of {@link #TIME_KEY}. */
-    public static Bytes time(long nanos) {
-        return eightBytes(nanos);
-    }
-
-    /** Decodes a value of {@link #TIME_KEY}. */
-    public static long time(Bytes value) {
-        RowReader reader = new RowReader(value, "the time row");
-        long nanos = reader.fixedLong();
-        reader.end();
-        return nanos;
-    }
-
-    private static Bytes eightBytes(long number) {
-        byte[] to = new byte[Long.BYTES];
-        BigEndian.putLong(to, 0, number);
-        return Bytes.wrap(to);
-    }
-
-    /** Decodes a value of {@link #EPOCH_KEY}. */
-    public static long epoch(Bytes value) {
-        RowReader reader = new RowReader(value, "the epoch row");
-        long epoch = reader.fixedLong();
-        reader.end();
-        return epoch;
+    /** The epoch of a store; 0 if it was never raised. */
+    public static long epoch(Store store) {
+        return store.meta(EPOCH_KEY)
+                .map(row -> RowReader.decode(row, "the epoch row", RowReader::fixedLong))
+                .orElse(0L);
     }
 
     /** The value of {@link #APPLIED_KEY}: the last applied entry, and the revision after it. */
@@ -172,42 +139,26 @@ public final class RowLayout {
 
         public static final Applied NOTHING = new Applied(LogId.NONE, 0);
 
+        public static Applied of(Store store) {
+            return store.meta(APPLIED_KEY).map(Applied::decode).orElse(NOTHING);
+        }
+
+        public void write(StoreBatch batch) {
+            batch.put(ColumnFamily.META, APPLIED_KEY, encode());
+        }
+
         public Bytes encode() {
-            byte[] to = new byte[3 * Long.BYTES];
-            BigEndian.putLong(to, 0, id.term());
-            BigEndian.putLong(to, Long.BYTES, id.index());
-            BigEndian.putLong(to, 2 * Long.BYTES, revision);
-            return Bytes.wrap(to);
+            var to = new RowWriter(3 * Long.BYTES);
+            return to.fixedLong(id.term()).fixedLong(id.index()).fixedLong(revision).done();
         }
 
         public static Applied decode(Bytes value) {
-            RowReader reader = new RowReader(value, "the applied row");
-            Applied applied =
-                    new Applied(
-                            new LogId(reader.fixedLong(), reader.fixedLong()), reader.fixedLong());
-            reader.end();
+            RowReader from = new RowReader(value, "the applied row");
+            var applied =
+                    new Applied(new LogId(from.fixedLong(), from.fixedLong()), from.fixedLong());
+            from.end();
             return applied;
         }
-    }
-
-    /** The value of {@link #COMPACTED_KEY}. */
-    public static Bytes compacted(long revision) {
-        return eightBytes(revision);
-    }
-
-    /** Decodes a value of {@link #COMPACTED_KEY}. */
-    public static long compacted(Bytes value) {
-        return BigEndian.getLong(value, 0);
-    }
-
-    /** Encodes a log index as a row's value. */
-    public static Bytes index(long index) {
-        return eightBytes(index);
-    }
-
-    /** Decodes a log index from a row's value. */
-    public static long index(Bytes value) {
-        return BigEndian.getLong(value, 0);
     }
 
     /** Encodes a map as a row's value: each key and its value in eight bytes, ascending. */
@@ -228,7 +179,27 @@ public final class RowLayout {
 
     /** Encodes a client's key as its row key in LATEST, the column family of current versions. */
     public static Bytes latest(int keyspace, Bytes key) {
-        return Bytes.wrap(encodeKey(keyspace, key));
+        byte[] from = key.array();
+        int first = key.arrayOffset();
+        int last = first + key.size();
+        int zeros = 0;
+        for (int i = first; i < last; i++) {
+            if (from[i] == ZERO) zeros++;
+        }
+        int head = keyspaceBytes(keyspace);
+        byte[] to = new byte[head + key.size() + zeros + END_BYTES];
+        writeKeyspace(to, keyspace);
+        if (zeros == 0) {
+            key.copyTo(to, head);
+        } else {
+            int at = head;
+            for (int i = first; i < last; i++) {
+                to[at++] = from[i];
+                if (from[i] == ZERO) to[at++] = ESCAPED_ZERO;
+            }
+        }
+        to[to.length - 1] = END;
+        return Bytes.wrap(to);
     }
 
     /**
@@ -301,10 +272,7 @@ public final class RowLayout {
 
     /** Encodes a change's position within its revision, as a value of the HISTORY column family. */
     public static Bytes ordinal(int ordinal) {
-        if (ordinal == 0) return Bytes.EMPTY;
-        byte[] to = new byte[Varints.bytes(ordinal)];
-        Varints.write(to, 0, ordinal);
-        return Bytes.wrap(to);
+        return ordinal == 0 ? Bytes.EMPTY : varint(ordinal);
     }
 
     /** The change that a row of HISTORY (the index of old versions) points to. */
@@ -329,13 +297,16 @@ public final class RowLayout {
 
     /** Decodes the client's key from a row key of LATEST. */
     public static Bytes key(Bytes latest) {
-        int from = keyspaceEnd(latest);
-        int to = latest.size() - END_BYTES;
-        int zeros = 0;
-        for (int i = from; i < to; i++) {
-            if (latest.at(i) == ZERO) zeros++;
+        Bytes escaped = latest.slice(keyspaceEnd(latest), latest.size() - END_BYTES);
+        int size = keyBytes(latest);
+        if (size == escaped.size()) return escaped;
+        byte[] key = new byte[size];
+        int from = 0;
+        for (int i = 0; i < size; i++) {
+            key[i] = escaped.at(from++);
+            if (key[i] == ZERO) from++;
         }
-        return zeros == 0 ? latest.slice(from, to) : unescape(latest.slice(from, to), zeros);
+        return Bytes.wrap(key);
     }
 
     /** The length of the client's key within a row key of LATEST. */
@@ -359,40 +330,6 @@ public final class RowLayout {
 
     private static int keyspaceEnd(Bytes latest) {
         return (latest.at(0) & 0xFF) > KEYSPACE_OF_ONE_BYTE_MAX ? 1 + Integer.BYTES : 1;
-    }
-
-    private static Bytes unescape(Bytes escaped, int zeros) {
-        byte[] key = new byte[escaped.size() - zeros];
-        int from = 0;
-        for (int i = 0; i < key.length; i++) {
-            key[i] = escaped.at(from++);
-            if (key[i] == ZERO) from++;
-        }
-        return Bytes.wrap(key);
-    }
-
-    private static byte[] encodeKey(int keyspace, Bytes key) {
-        byte[] from = key.array();
-        int first = key.arrayOffset();
-        int last = first + key.size();
-        int zeros = 0;
-        for (int i = first; i < last; i++) {
-            if (from[i] == ZERO) zeros++;
-        }
-        int head = keyspaceBytes(keyspace);
-        byte[] to = new byte[head + key.size() + zeros + END_BYTES];
-        writeKeyspace(to, keyspace);
-        if (zeros == 0) {
-            key.copyTo(to, head);
-        } else {
-            int at = head;
-            for (int i = first; i < last; i++) {
-                to[at++] = from[i];
-                if (from[i] == ZERO) to[at++] = ESCAPED_ZERO;
-            }
-        }
-        to[to.length - 1] = END;
-        return to;
     }
 
     private static int keyspaceBytes(int keyspace) {

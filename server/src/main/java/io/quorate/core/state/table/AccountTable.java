@@ -14,10 +14,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.BatchCost;
-import io.quorate.core.state.row.StateTable;
-import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
-import io.quorate.core.store.StoreBatch;
 
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -26,7 +23,7 @@ import java.util.function.LongSupplier;
  * The users and roles in group 1, or another group's copy of them. They are stored in one row of
  * META, once users are in use.
  */
-public final class AccountTable implements StateTable {
+public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
@@ -36,50 +33,33 @@ public final class AccountTable implements StateTable {
     /** The cost of indexing one grant, in equivalent bytes of rows. */
     private static final int INDEX_COST_BYTES = 64;
 
-    private final IncrementalDigest digest;
     private final KeyspaceTable keyspaces;
     private final BatchCost cost;
-    private Accounts committed;
-    private Accounts pending;
-    private boolean isChanged;
 
     /** The last answer of {@link #privileges}, with its index of grants. */
     private Optional<Privileges> lastUser = Optional.empty();
 
     public AccountTable(
             Store store, IncrementalDigest digest, KeyspaceTable keyspaces, BatchCost cost) {
-        this.digest = digest;
+        super(digest, KEY, store.meta(KEY).map(AccountCodec::decode).orElse(Accounts.NONE));
         this.keyspaces = keyspaces;
         this.cost = cost;
-        committed =
-                store.get(ColumnFamily.META, KEY).map(AccountCodec::decode).orElse(Accounts.NONE);
-        begin();
-    }
-
-    /** The accounts after the last batch. */
-    public Accounts committed() {
-        return committed;
-    }
-
-    /** The accounts after the earlier entries of this batch. */
-    public Accounts now() {
-        return pending;
     }
 
     public Outcome change(AccountChange change, int clusterVersion, LongSupplier nextRevision) {
         endBatch();
-        var editor = new AccountEditor(pending, keyspaces::isLive);
+        var editor = new AccountEditor(now(), keyspaces::isLive);
         if (clusterVersion >= ClusterVersion.WITH_ETCD_USERS) editor.allowRemovalOfRoot();
         Optional<AccountRefusal> refusal = editor.apply(change);
         if (refusal.isPresent())
             return new Outcome.Refused(new Rejection.AccountsUnchanged(refusal.get()));
         boolean isOfRights = !(change instanceof AccountChange.AddSigningKey);
-        return set(editor.result(isOfRights ? nextRevision.getAsLong() : pending.version()));
+        return replace(editor.result(isOfRights ? nextRevision.getAsLong() : now().version()));
     }
 
     public Outcome copy(Accounts copy) {
         endBatch();
-        return copy.version() > pending.version() ? set(copy) : new Outcome.Nothing();
+        return copy.version() > now().version() ? replace(copy) : new Outcome.Nothing();
     }
 
     /**
@@ -88,12 +68,12 @@ public final class AccountTable implements StateTable {
      * the copy has, and will reuse their revisions.
      */
     public void expireCopy() {
-        if (pending.version() > 0) set(pending.withoutVersion());
+        if (now().version() > 0) replace(now().withoutVersion());
     }
 
     /** Skips user ids after a promotion, which may have lost users whose ids must not be reused. */
     public void beginEpoch() {
-        if (pending.version() > 0) set(pending.restored());
+        if (now().version() > 0) replace(now().restored());
     }
 
     /**
@@ -102,16 +82,15 @@ public final class AccountTable implements StateTable {
      */
     public Optional<Privileges> privileges(Caller caller) {
         boolean isKnown = lastUser.isPresent() && lastUser.get().user().caller().equals(caller);
-        if (!isKnown) lastUser = pending.privileges(caller);
+        if (!isKnown) lastUser = now().privileges(caller);
         if (lastUser.isPresent())
             cost.countWork(
                     lastUser.get().grants() * (isKnown ? GRANT_COST_BYTES : INDEX_COST_BYTES));
         return lastUser;
     }
 
-    private Outcome set(Accounts next) {
-        pending = next;
-        isChanged = true;
+    private Outcome replace(Accounts next) {
+        set(next);
         lastUser = Optional.empty();
         return new Outcome.Nothing();
     }
@@ -126,18 +105,12 @@ public final class AccountTable implements StateTable {
 
     @Override
     public void begin() {
-        if (isChanged) lastUser = Optional.empty();
-        pending = committed;
-        isChanged = false;
+        if (isChanged()) lastUser = Optional.empty();
+        super.begin();
     }
 
     @Override
-    public void write(StoreBatch batch) {
-        if (isChanged) digest.put(batch, KEY, AccountCodec.encode(pending));
-    }
-
-    @Override
-    public void commit() {
-        committed = pending;
+    Bytes encode(Accounts accounts) {
+        return AccountCodec.encode(accounts);
     }
 }

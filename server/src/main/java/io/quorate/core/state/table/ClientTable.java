@@ -10,19 +10,14 @@ import io.quorate.core.command.OutcomeCodec;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.BatchCost;
-import io.quorate.core.state.row.StateTable;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
-import io.quorate.core.store.StoreCursor;
-import io.quorate.core.store.StoreView;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -35,7 +30,13 @@ import java.util.zip.CRC32C;
  * never registers them by itself, because a change that was applied before its client expired would
  * otherwise be applied again.
  */
-public final class ClientTable implements StateTable {
+public final class ClientTable extends ExpiringTable<RegisteredClient> {
+
+    /** The first letter of the keys of clients' rows in the store's metadata. */
+    public static final char CLIENT = 'c';
+
+    /** The first letter of the keys of cached outcomes in the store's metadata. */
+    public static final char OUTCOME = 'o';
 
     /**
      * Roughly how many outcomes of expired clients one entry removes. Later entries do the rest.
@@ -58,61 +59,40 @@ public final class ClientTable implements StateTable {
         record Respond(Outcome outcome) implements Verdict {}
     }
 
-    private final NavigableMap<Long, RegisteredClient> clients = new TreeMap<>();
     private final DeadlineQueue due = new DeadlineQueue();
-    private final Map<Long, Optional<RegisteredClient>> changed = new LinkedHashMap<>();
+
     private final Map<Bytes, Optional<Bytes>> outcomes = new LinkedHashMap<>();
     private final Store store;
-    private final IncrementalDigest digest;
+
     private final BatchCost cost;
     private final long firstId;
-    private final UserCounts counts = new UserCounts();
 
     /** The bytes of cached outcomes removed since the current round of client expiry began. */
     private long removedBytes;
 
-    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public ClientTable(Store store, IncrementalDigest digest, BatchCost cost) {
+        super(CLIENT, digest);
         this.cost = cost;
         this.store = store;
         this.firstId = LastPromotion.of(store).firstId();
-        this.digest = digest;
-        try (StoreView view = store.view();
-                StoreCursor rows =
-                        view.cursor(ColumnFamily.META, ClientRows.begin(), ClientRows.end())) {
-            for (; rows.isValid(); rows.next()) {
-                long id = ClientRows.client(rows.key());
-                RegisteredClient client = ClientRows.decode(rows.value());
-                clients.put(id, client);
-                moved(id, Optional.empty(), Optional.of(client));
-            }
-        }
+        load(store, RegisteredClient::decode);
     }
 
     /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
-        changed.forEach((id, client) -> moved(id, client, Optional.ofNullable(clients.get(id))));
-        changed.clear();
+        super.begin();
         outcomes.clear();
     }
 
-    /**
-     * Updates the deadlines at once, so that each entry sees the effect of the entries before it,
-     * in the same batch or not.
-     */
-    private void change(long id, Optional<RegisteredClient> after) {
-        moved(id, find(id), after);
-        changed.put(id, after);
+    @Override
+    void addDeadline(long id, RegisteredClient client) {
+        due.add(id, client.deadline());
     }
 
-    private void moved(
-            long id, Optional<RegisteredClient> before, Optional<RegisteredClient> after) {
-        before.ifPresent(client -> due.remove(id, client.deadline()));
-        after.ifPresent(client -> due.add(id, client.deadline()));
-        if (before.isPresent() == after.isPresent()) return;
-        before.ifPresent(client -> counts.remove(client.user()));
-        after.ifPresent(client -> counts.add(client.user()));
+    @Override
+    void removeDeadline(long id, RegisteredClient client) {
+        due.remove(id, client.deadline());
     }
 
     /** When the first client expires; empty if there is none. */
@@ -157,7 +137,7 @@ public final class ClientTable implements StateTable {
         if (sequence < client.lowest()) {
             return refused(new Rejection.AlreadyAcknowledged(client.lowest()));
         }
-        Optional<ClientRows.CachedOutcome> cachedOutcome = cachedOutcome(once.client(), sequence);
+        Optional<CachedOutcome> cachedOutcome = cachedOutcome(once.client(), sequence);
         if (cachedOutcome.isPresent()) return cachedResponse(once, cachedOutcome.get(), owner);
         if (client.order() == Command.Order.BY_SEQUENCE && sequence != client.last() + 1) {
             return refused(new Rejection.SequenceSkipped(client.last() + 1));
@@ -186,7 +166,7 @@ public final class ClientTable implements StateTable {
      * authentication is shared by all users, and a fingerprint can be forged.
      */
     private static Verdict cachedResponse(
-            Command.Once once, ClientRows.CachedOutcome cachedOutcome, Owner owner) {
+            Command.Once once, CachedOutcome cachedOutcome, Owner owner) {
         if (!owner.sees(cachedOutcome.user()))
             return refused(new Rejection.UnknownClient(once.client()));
         return cachedOutcome.fingerprint() == fingerprint(once.change())
@@ -199,14 +179,10 @@ public final class ClientTable implements StateTable {
         RegisteredClient before = find(once.client()).orElseThrow();
         RegisteredClient after = before.afterWrite(once.sequence(), once.lowestUnanswered());
         removeOutcomes(once.client(), before, after.lowest());
-        var cachedOutcome =
-                new ClientRows.CachedOutcome(
-                        fingerprint(once.change()),
-                        owner.user() == before.user() ? 0 : owner.user(),
-                        encodeForCache(outcome));
+        long user = owner.user() == before.user() ? 0 : owner.user();
+        var cached = new CachedOutcome(fingerprint(once.change()), user, encodeForCache(outcome));
         outcomes.put(
-                ClientRows.outcomeKey(once.client(), once.sequence()),
-                Optional.of(ClientRows.encode(cachedOutcome)));
+                CachedOutcome.key(once.client(), once.sequence()), Optional.of(cached.encode()));
         change(once.client(), Optional.of(after));
     }
 
@@ -215,14 +191,14 @@ public final class ClientTable implements StateTable {
      * cached outcome was already removed.
      */
     public void replaceOutcome(long client, long sequence, Outcome outcome) {
-        Optional<ClientRows.CachedOutcome> begun = cachedOutcome(client, sequence);
+        Optional<CachedOutcome> begun = cachedOutcome(client, sequence);
         if (begun.isEmpty()) return;
-        Bytes key = ClientRows.outcomeKey(client, sequence);
+        Bytes key = CachedOutcome.key(client, sequence);
         removeOutcome(key);
         var ended =
-                new ClientRows.CachedOutcome(
+                new CachedOutcome(
                         begun.get().fingerprint(), begun.get().user(), encodeForCache(outcome));
-        outcomes.put(key, Optional.of(ClientRows.encode(ended)));
+        outcomes.put(key, Optional.of(ended.encode()));
     }
 
     /**
@@ -235,15 +211,14 @@ public final class ClientTable implements StateTable {
     private int removeOutcomes(long id, RegisteredClient client, long below) {
         long end = Math.min(below, client.last() + 1);
         for (long sequence = client.lowest(); sequence < end; sequence++) {
-            removeOutcome(ClientRows.outcomeKey(id, sequence));
+            removeOutcome(CachedOutcome.key(id, sequence));
         }
         return (int) Math.max(0, end - client.lowest());
     }
 
     private void removeOutcome(Bytes key) {
         Optional<Bytes> inBatch = outcomes.put(key, Optional.empty());
-        Optional<Bytes> cachedOutcome =
-                inBatch == null ? store.get(ColumnFamily.META, key) : inBatch;
+        Optional<Bytes> cachedOutcome = inBatch == null ? store.meta(key) : inBatch;
         if (inBatch == null) digest.replaced(key, cachedOutcome, Optional.empty());
         int size = cachedOutcome.map(Bytes::size).orElse(0);
         cost.countRow(size);
@@ -289,61 +264,28 @@ public final class ClientTable implements StateTable {
         return find(id).filter(client -> id >= firstId && owner.sees(client.user()));
     }
 
-    private Optional<RegisteredClient> find(long id) {
-        Optional<RegisteredClient> inBatch = changed.get(id);
-        return inBatch == null ? Optional.ofNullable(clients.get(id)) : inBatch;
-    }
-
-    private Optional<ClientRows.CachedOutcome> cachedOutcome(long id, long sequence) {
-        Bytes key = ClientRows.outcomeKey(id, sequence);
+    private Optional<CachedOutcome> cachedOutcome(long id, long sequence) {
+        Bytes key = CachedOutcome.key(id, sequence);
         Optional<Bytes> inBatch = outcomes.get(key);
-        Optional<Bytes> cachedOutcome =
-                inBatch == null ? store.get(ColumnFamily.META, key) : inBatch;
+        Optional<Bytes> cachedOutcome = inBatch == null ? store.meta(key) : inBatch;
         cost.countRow(cachedOutcome.map(Bytes::size).orElse(0));
-        return cachedOutcome.map(ClientRows::decodeOutcome);
+        return cachedOutcome.map(CachedOutcome::decode);
     }
 
-    /** Writes the changes of the batch: one row for each client, however often it was renewed. */
     @Override
     public void write(StoreBatch batch) {
-        changed.forEach(
-                (id, client) -> {
-                    Bytes key = ClientRows.key(id);
-                    Optional<Bytes> before =
-                            Optional.ofNullable(clients.get(id)).map(ClientRows::encode);
-                    Optional<Bytes> after = client.map(ClientRows::encode);
-                    if (after.isEmpty()) batch.delete(ColumnFamily.META, key);
-                    else batch.put(ColumnFamily.META, key, after.get());
-                    digest.replaced(key, before, after);
-                });
-        outcomes.forEach(
-                (key, cachedOutcome) -> {
-                    if (cachedOutcome.isEmpty()) {
-                        batch.delete(ColumnFamily.META, key);
-                    } else {
-                        digest.replaced(key, Optional.empty(), cachedOutcome);
-                        batch.put(ColumnFamily.META, key, cachedOutcome.get());
-                    }
-                });
+        super.write(batch);
+        for (var outcome : outcomes.entrySet()) {
+            // If the row replaces another, removeOutcome has subtracted that from the digest.
+            digest.replaced(outcome.getKey(), Optional.empty(), outcome.getValue());
+            batch.set(ColumnFamily.META, outcome.getKey(), outcome.getValue());
+        }
     }
 
     /** Called when the store has written the batch. */
     @Override
     public void commit() {
-        changed.forEach(
-                (id, client) -> {
-                    if (client.isEmpty()) clients.remove(id);
-                    else clients.put(id, client.get());
-                });
-        begin();
-    }
-
-    /** How many clients a user owns. */
-    public int countOf(long user) {
-        return counts.of(user);
-    }
-
-    public int committedCount() {
-        return clients.size();
+        super.commit();
+        outcomes.clear();
     }
 }

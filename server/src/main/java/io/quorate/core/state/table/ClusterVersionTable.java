@@ -7,41 +7,25 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
-import io.quorate.core.state.row.StateTable;
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
-/**
- * The {@link ClusterVersion} that the cluster has agreed on in the log. It has a row in META once
- * it was raised.
- */
-public final class ClusterVersionTable implements StateTable {
+/** The {@link ClusterVersion} that the cluster has agreed on in the log. */
+public final class ClusterVersionTable extends SingleRowTable<Integer> {
 
     private static final Bytes KEY = Bytes.utf8("v");
 
-    private final IncrementalDigest digest;
-    private int committed;
-    private int pending;
-
-    /** Loads the table from a store. */
     public ClusterVersionTable(Store store, IncrementalDigest digest) {
-        this.digest = digest;
-        committed =
-                store.get(ColumnFamily.META, KEY)
-                        .map(RowLayout::version)
-                        .orElse(ClusterVersion.FIRST);
-        begin();
+        super(
+                digest,
+                KEY,
+                store.meta(KEY).map(ClusterVersionTable::decode).orElse(ClusterVersion.FIRST));
     }
 
-    /** The version after the last batch. */
-    public int version() {
-        return committed;
-    }
-
-    /** The version after the earlier entries of this batch. */
-    public int now() {
-        return pending;
+    private static int decode(Bytes row) {
+        return new RowReader(row, "the version row").intVarint();
     }
 
     public Outcome raise(Command.RaiseVersion raise) {
@@ -50,13 +34,13 @@ public final class ClusterVersionTable implements StateTable {
                 "the cluster has come to version %d, and this release knows %d: install a newer",
                 raise.version(),
                 ClusterVersion.NEWEST);
-        pending = Math.max(pending, raise.version());
+        if (raise.version() > now()) set(raise.version());
         return new Outcome.Nothing();
     }
 
     @Override
-    public void begin() {
-        pending = committed;
+    Bytes encode(Integer version) {
+        return RowLayout.varint(version);
     }
 
     /**
@@ -65,16 +49,9 @@ public final class ClusterVersionTable implements StateTable {
      */
     @Override
     public void write(StoreBatch batch) {
-        if (pending == committed) return;
-        digest.put(batch, KEY, RowLayout.version(pending));
-        batch.put(
-                ColumnFamily.META,
-                RowLayout.FORMAT_KEY,
-                RowLayout.format(RowLayout.FORMAT_OF_VERSION_1 + pending - ClusterVersion.FIRST));
-    }
-
-    @Override
-    public void commit() {
-        committed = pending;
+        if (!isChanged()) return;
+        super.write(batch);
+        int format = RowLayout.FORMAT_OF_VERSION_1 + now() - ClusterVersion.FIRST;
+        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.varint(format));
     }
 }

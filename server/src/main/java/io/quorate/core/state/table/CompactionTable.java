@@ -1,5 +1,6 @@
 package io.quorate.core.state.table;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
@@ -30,6 +31,9 @@ public final class CompactionTable implements StateTable {
      */
     static final int MARKS_MAX = 256;
 
+    private static final Bytes FLOOR_KEY = Bytes.utf8("p");
+    private static final Bytes MARKS_KEY = Bytes.utf8("pm");
+
     private long floor;
     private NavigableMap<Long, Long> marks;
     private long pendingFloor;
@@ -37,14 +41,8 @@ public final class CompactionTable implements StateTable {
 
     /** Loads the floor of a store. */
     public CompactionTable(Store store) {
-        floor =
-                store.get(ColumnFamily.META, RowLayout.COMPACTED_KEY)
-                        .map(RowLayout::compacted)
-                        .orElse(0L);
-        marks =
-                store.get(ColumnFamily.META, RowLayout.MARKS_KEY)
-                        .map(RowLayout::longMap)
-                        .orElseGet(TreeMap::new);
+        floor = RowLayout.number(store, FLOOR_KEY);
+        marks = RowLayout.longMap(store.meta(MARKS_KEY).orElse(Bytes.EMPTY));
         begin();
     }
 
@@ -127,12 +125,10 @@ public final class CompactionTable implements StateTable {
     /** Writes what the batch changed. */
     @Override
     public void write(StoreBatch batch) {
-        if (pendingFloor != floor) {
-            batch.put(
-                    ColumnFamily.META, RowLayout.COMPACTED_KEY, RowLayout.compacted(pendingFloor));
-        }
+        if (pendingFloor != floor)
+            batch.put(ColumnFamily.META, FLOOR_KEY, RowLayout.eightBytes(pendingFloor));
         if (pendingMarks != marks)
-            batch.put(ColumnFamily.META, RowLayout.MARKS_KEY, RowLayout.longMap(pendingMarks));
+            batch.put(ColumnFamily.META, MARKS_KEY, RowLayout.longMap(pendingMarks));
     }
 
     /** Called when the store has written the batch. */

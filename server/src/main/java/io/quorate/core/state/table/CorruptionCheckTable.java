@@ -13,6 +13,7 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,7 +35,6 @@ public final class CorruptionCheckTable implements StateTable {
     private static final Bytes CHOSEN_KEY = Bytes.utf8("dk");
 
     private record Comparison(long at, DigestReports reports, DigestVerdict verdict) {
-        static final Comparison NOTHING = of(0, DigestReports.NONE, false);
 
         static Comparison of(long at, DigestReports reports, boolean wereDiverged) {
             return new Comparison(at, reports, DigestVerdict.of(reports, wereDiverged));
@@ -52,21 +52,18 @@ public final class CorruptionCheckTable implements StateTable {
 
     /** Loads the table from a store. */
     public CorruptionCheckTable(Store store) {
-        long at = index(store, COMPARED_AT_KEY);
+        long at = RowLayout.number(store, COMPARED_AT_KEY);
         DigestReports reports =
-                store.get(ColumnFamily.META, REPORTS_KEY)
+                store.meta(REPORTS_KEY)
                         .map(found -> (Command.CompareDigests) CommandCodec.decode(found))
                         .map(Command.CompareDigests::reports)
                         .orElse(DigestReports.NONE);
-        committed = Comparison.of(at, reports, at > 0 && index(store, DIVERGED_AT_KEY) == at);
+        boolean wereDiverged = at > 0 && RowLayout.number(store, DIVERGED_AT_KEY) == at;
+        committed = Comparison.of(at, reports, wereDiverged);
         committedChosen =
-                store.get(ColumnFamily.META, CHOSEN_KEY)
+                store.meta(CHOSEN_KEY)
                         .map(found -> ((Command.KeepState) CommandCodec.decode(found)).member());
         begin();
-    }
-
-    private static long index(Store store, Bytes key) {
-        return store.get(ColumnFamily.META, key).map(RowLayout::index).orElse(0L);
     }
 
     /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
@@ -94,11 +91,14 @@ public final class CorruptionCheckTable implements StateTable {
     /** Records the reports of an entry. */
     public Outcome compare(Command.CompareDigests compare, long index, StoreBatch batch) {
         pending = Comparison.of(index, compare.reports(), pending.isDiverged());
-        batch.put(ColumnFamily.META, COMPARED_AT_KEY, RowLayout.index(index));
+        batch.put(ColumnFamily.META, COMPARED_AT_KEY, RowLayout.eightBytes(index));
         batch.put(ColumnFamily.META, REPORTS_KEY, CommandCodec.encode(compare));
-        if (pending.isDiverged())
-            batch.put(ColumnFamily.META, DIVERGED_AT_KEY, RowLayout.index(index));
-        else if (pendingChosen.isPresent()) removeChosen(batch);
+        if (pending.isDiverged()) {
+            batch.put(ColumnFamily.META, DIVERGED_AT_KEY, RowLayout.eightBytes(index));
+        } else if (pendingChosen.isPresent()) {
+            pendingChosen = Optional.empty();
+            batch.delete(ColumnFamily.META, CHOSEN_KEY);
+        }
         return new Outcome.Nothing();
     }
 
@@ -119,18 +119,10 @@ public final class CorruptionCheckTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    private void removeChosen(StoreBatch batch) {
-        pendingChosen = Optional.empty();
-        batch.delete(ColumnFamily.META, CHOSEN_KEY);
-    }
-
     /** Removes the reports after a restore, because their members are not in the new cluster. */
-    public void clear(StoreBatch batch) {
-        pending = Comparison.NOTHING;
-        if (pendingChosen.isPresent()) removeChosen(batch);
-        batch.delete(ColumnFamily.META, COMPARED_AT_KEY);
-        batch.delete(ColumnFamily.META, REPORTS_KEY);
-        batch.delete(ColumnFamily.META, DIVERGED_AT_KEY);
+    public static void clear(StoreBatch batch) {
+        for (Bytes key : List.of(CHOSEN_KEY, COMPARED_AT_KEY, REPORTS_KEY, DIVERGED_AT_KEY))
+            batch.delete(ColumnFamily.META, key);
     }
 
     /** Writes nothing, because {@link #compare} has already written the rows. */

@@ -7,10 +7,7 @@ import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.digest.IncrementalDigest;
-import io.quorate.core.state.row.StateTable;
-import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
-import io.quorate.core.store.StoreBatch;
 
 import java.util.function.LongSupplier;
 
@@ -19,35 +16,24 @@ import java.util.function.LongSupplier;
  * member has a zone, or a keyspace lives outside group 1. Such a keyspace is in the {@link
  * KeyspaceTable} too, without keys, so that names and numbers stay unique.
  */
-public final class DirectoryTable implements StateTable {
+public final class DirectoryTable extends SingleRowTable<Directory> {
 
     public static final Bytes KEY = Bytes.utf8("g");
 
-    private final IncrementalDigest digest;
     private final KeyspaceTable keyspaces;
-    private Directory committed;
-    private Directory pending;
 
     public DirectoryTable(Store store, IncrementalDigest digest, KeyspaceTable keyspaces) {
-        this.digest = digest;
+        super(digest, KEY, store.meta(KEY).map(Directory::decode).orElse(Directory.EMPTY));
         this.keyspaces = keyspaces;
-        committed =
-                store.get(ColumnFamily.META, KEY).map(Directory::decode).orElse(Directory.EMPTY);
-        begin();
-    }
-
-    /** The directory after the last batch. */
-    public Directory committed() {
-        return committed;
     }
 
     public Outcome create(Command.CreateRoutedKeyspace command, LongSupplier nextRevision) {
-        if (pending.isFull() && !keyspaces.isTaken(command.keyspace().name())) {
+        if (now().isFull() && !keyspaces.isTaken(command.keyspace().name())) {
             return new Outcome.Refused(new Rejection.TooManyGroups(Directory.LOCATIONS_MAX));
         }
         Outcome outcome = keyspaces.create(command.keyspace(), nextRevision);
         if (outcome instanceof Outcome.OfKeyspace created) {
-            pending = pending.with(created.keyspace(), command.route());
+            set(now().with(created.keyspace(), command.route()));
         }
         return outcome;
     }
@@ -56,53 +42,43 @@ public final class DirectoryTable implements StateTable {
     public Outcome alter(Command.AlterRing command, LongSupplier nextRevision) {
         Outcome outcome = keyspaces.alter(command.keyspace(), nextRevision);
         if (outcome instanceof Outcome.OfKeyspace altered)
-            pending = pending.altered(altered.keyspace(), command.target());
+            set(now().altered(altered.keyspace(), command.target()));
         return outcome;
     }
 
     public Outcome change(Command.ChangeRing command, Members cluster) {
-        pending = pending.after(command, cluster);
+        set(now().after(command, cluster));
         return new Outcome.Nothing();
     }
 
     public Outcome set(Command.SetZones command) {
-        pending = pending.withZones(command.zones());
+        set(now().withZones(command.zones()));
         return new Outcome.Nothing();
     }
 
     public Outcome set(Command.SetSites command) {
-        pending = pending.withSites(command.sites());
+        set(now().withSites(command.sites()));
         return new Outcome.Nothing();
     }
 
     /** See {@link Directory#inNextEpoch}. */
     public void beginEpoch(Members members, long epoch) {
-        pending = pending.inNextEpoch(members, epoch);
+        set(now().inNextEpoch(members, epoch));
     }
 
     /** See {@link Directory#withoutLostRings}. */
     public void replaceLostRings(Members members) {
-        pending = pending.withoutLostRings(members);
+        set(now().withoutLostRings(members));
     }
 
     /** Deletes a keyspace, and its location if it has one. */
     public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
-        pending = pending.without(command.keyspace());
+        set(now().without(command.keyspace()));
         return keyspaces.delete(command, nextRevision);
     }
 
     @Override
-    public void begin() {
-        pending = committed;
-    }
-
-    @Override
-    public void write(StoreBatch batch) {
-        if (pending.version() != committed.version()) digest.put(batch, KEY, pending.encode());
-    }
-
-    @Override
-    public void commit() {
-        committed = pending;
+    Bytes encode(Directory directory) {
+        return directory.encode();
     }
 }

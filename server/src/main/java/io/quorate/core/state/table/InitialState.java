@@ -6,7 +6,6 @@ import io.quorate.core.command.Command;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
-import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
@@ -31,7 +30,7 @@ public final class InitialState {
      * The offset that this group adds to a log index to form a lease or client id; 0 in group 1.
      */
     public static long idBase(Store store) {
-        return store.get(ColumnFamily.META, ID_BASE_KEY).map(RowLayout::index).orElse(0L);
+        return RowLayout.number(store, ID_BASE_KEY);
     }
 
     /**
@@ -41,13 +40,14 @@ public final class InitialState {
      * @return false if the store cannot accept the write now
      */
     public static boolean writeIfAbsent(Store store, KeyspaceLocation location, long epoch) {
-        if (store.get(ColumnFamily.META, ID_BASE_KEY).isPresent()) return true;
+        if (store.meta(ID_BASE_KEY).isPresent()) return true;
         StoreBatch batch = store.batch();
         var digest = new IncrementalDigest(store);
-        digest.put(batch, KeyspaceRows.key(location.keyspace().id()), location.keyspace().encode());
+        digest.put(
+                batch, KeyspaceTable.key(location.keyspace().id()), location.keyspace().encode());
         long range = 1L + location.group().value() % RANGES;
-        digest.put(batch, ID_BASE_KEY, RowLayout.index(range * IDS_PER_GROUP));
-        digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.epoch(epoch));
+        digest.put(batch, ID_BASE_KEY, RowLayout.eightBytes(range * IDS_PER_GROUP));
+        digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(epoch));
         // Members create a group at different times, so all start at the same fixed cluster
         // version. An entry in the group's log raises it later.
         var version = new ClusterVersionTable(store, digest);

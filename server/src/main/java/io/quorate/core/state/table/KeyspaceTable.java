@@ -14,7 +14,9 @@ import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.StateTable;
 import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreCursor;
@@ -40,6 +42,12 @@ import java.util.stream.IntStream;
  */
 public final class KeyspaceTable implements StateTable {
 
+    /** The key of a keyspace's row in META is this letter, and then its id in four bytes. */
+    private static final char LETTER = 's';
+
+    /** The row with the highest keyspace id ever assigned. */
+    private static final Bytes LAST_KEY = RowLayout.prefix(LETTER);
+
     private final IncrementalDigest digest;
     private final NavigableMap<Integer, Keyspace> keyspaces = new TreeMap<>();
     private final Map<String, Integer> names = new TreeMap<>();
@@ -63,31 +71,37 @@ public final class KeyspaceTable implements StateTable {
     public KeyspaceTable(Store store, IncrementalDigest digest) {
         this.digest = digest;
         this.keepsDeleted = InitialState.idBase(store) != 0;
-        try (StoreView view = store.view()) {
-            try (StoreCursor rows =
-                    view.cursor(ColumnFamily.META, KeyspaceRows.begin(), KeyspaceRows.end())) {
-                for (; rows.isValid(); rows.next()) {
-                    set(Keyspace.decode(KeyspaceRows.keyspace(rows.key()), rows.value()));
-                }
-            }
-            if (!keyspaces.containsKey(Keyspaces.DEFAULT)) {
-                set(Keyspace.ofDefault(countUsage(view, Keyspaces.DEFAULT)));
-            }
-        }
-        store.get(ColumnFamily.META, KeyspaceRows.LAST_KEY)
-                .ifPresent(row -> last = KeyspaceRows.last(row));
+        store.forEachMeta(
+                key(0),
+                RowLayout.prefix(LETTER + 1),
+                (key, row) -> set(Keyspace.decode(id(key), row)));
+        if (!keyspaces.containsKey(Keyspaces.DEFAULT))
+            set(Keyspace.ofDefault(countUsage(store, Keyspaces.DEFAULT)));
+        store.meta(LAST_KEY)
+                .ifPresent(row -> last = new RowReader(row, "the last keyspace's row").intVarint());
         begin();
+    }
+
+    static Bytes key(int id) {
+        byte[] to = {LETTER, 0, 0, 0, 0};
+        BigEndian.putInt(to, 1, id);
+        return Bytes.wrap(to);
+    }
+
+    private static int id(Bytes key) {
+        return BigEndian.getInt(key.array(), key.arrayOffset() + 1);
     }
 
     /**
      * Computes a keyspace's usage by scanning its keys. Needed only while no metadata row stores
      * that usage.
      */
-    private static Usage countUsage(StoreView view, int keyspace) {
+    private static Usage countUsage(Store store, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
         Bytes to = RowLayout.end(keyspace, Bytes.EMPTY);
-        try (StoreCursor rows = view.cursor(ColumnFamily.LATEST, from, to)) {
+        try (StoreView view = store.view();
+                StoreCursor rows = view.cursor(ColumnFamily.LATEST, from, to)) {
             for (; rows.isValid(); rows.next()) {
                 usage = usage.plus(size(rows.key(), VersionRow.whole(rows.value())));
             }
@@ -307,10 +321,8 @@ public final class KeyspaceTable implements StateTable {
     @Override
     public void write(StoreBatch batch) {
         changed.forEach(
-                (id, keyspace) ->
-                        digest.set(batch, KeyspaceRows.key(id), keyspace.map(Keyspace::encode)));
-        if (pendingLast == last) return;
-        digest.put(batch, KeyspaceRows.LAST_KEY, KeyspaceRows.last(pendingLast));
+                (id, keyspace) -> digest.set(batch, key(id), keyspace.map(Keyspace::encode)));
+        if (pendingLast != last) digest.put(batch, LAST_KEY, RowLayout.varint(pendingLast));
     }
 
     /** Called when the store has written the batch. */

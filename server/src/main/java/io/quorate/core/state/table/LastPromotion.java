@@ -23,17 +23,14 @@ public record LastPromotion(long idsSkipped, long firstId, long time) {
     private static final LastPromotion NONE = new LastPromotion(0, 0, 0);
 
     public static LastPromotion of(Store store) {
-        return store.get(ColumnFamily.META, KEY)
+        return store.meta(KEY)
                 .map(row -> new RowReader(row, "the last promotion"))
                 .map(from -> new LastPromotion(from.varint(), from.varint(), from.varint()))
                 .orElse(NONE);
     }
 
     public Bytes encode() {
-        return new RowWriter(3 * Varints.BYTES_MAX)
-                .varint(idsSkipped)
-                .varint(firstId)
-                .varint(time)
-                .done();
+        var to = new RowWriter(3 * Varints.BYTES_MAX);
+        return to.varint(idsSkipped).varint(firstId).varint(time).done();
     }
 }

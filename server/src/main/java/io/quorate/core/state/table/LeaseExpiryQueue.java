@@ -42,17 +42,10 @@ final class LeaseExpiryQueue {
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
     }
 
-    private DeadlineQueue of(long id, LeaseRecord lease) {
+    /** The queue in which a lease waits for its deadline. */
+    DeadlineQueue of(long id, LeaseRecord lease) {
         if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
         return lease.isLive() ? held : ending;
-    }
-
-    void add(long id, LeaseRecord lease) {
-        of(id, lease).add(id, deadline(id, lease));
-    }
-
-    void remove(long id, LeaseRecord lease) {
-        of(id, lease).remove(id, deadline(id, lease));
     }
 
     /** The earliest deadline; empty if there is none. */

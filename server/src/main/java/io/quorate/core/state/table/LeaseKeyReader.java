@@ -3,6 +3,7 @@ package io.quorate.core.state.table;
 import io.quorate.core.Bytes;
 import io.quorate.core.state.row.BatchCost;
 import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.StoredRowIterator;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
@@ -56,7 +57,8 @@ public final class LeaseKeyReader implements AutoCloseable {
             ttlCursor.get().seek(from);
         } else {
             ttlCursor.ifPresent(StoreCursor::close);
-            ttlCursor = Optional.of(view().cursor(ColumnFamily.META, from, LeaseRows.begin()));
+            Bytes end = RowLayout.prefix(LeaseRows.LEASE);
+            ttlCursor = Optional.of(view().cursor(ColumnFamily.META, from, end));
             first = from;
         }
         StoreCursor found = ttlCursor.get();

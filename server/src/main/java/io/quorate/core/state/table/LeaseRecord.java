@@ -15,7 +15,7 @@ import io.quorate.core.store.Varints;
  *     has keys
  * @param user the owner's id; 0, which is not stored, if it has no owner
  */
-record LeaseRecord(long ttlNanos, long deadline, long user) {
+record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringTable.Row {
 
     /** The deadline of a lease that has ended, which is due at once and cannot be renewed. */
     static final long ENDED = 0;
@@ -46,17 +46,17 @@ record LeaseRecord(long ttlNanos, long deadline, long user) {
         return deadline != ENDED && ttlNanos != 0;
     }
 
-    Bytes encode() {
+    @Override
+    public Bytes encode() {
         var to = new RowWriter(3 * Varints.BYTES_MAX).varint(ttlNanos).varint(deadline);
         return (user == 0 ? to : to.varint(user)).done();
     }
 
     static LeaseRecord decode(Bytes row) {
-        RowReader reader = new RowReader(row, "a lease");
-        LeaseRecord lease =
-                new LeaseRecord(
-                        reader.varint(), reader.varint(), reader.isAtEnd() ? 0 : reader.varint());
-        reader.end();
+        var from = new RowReader(row, "a lease");
+        var lease =
+                new LeaseRecord(from.varint(), from.varint(), from.isAtEnd() ? 0 : from.varint());
+        from.end();
         return lease;
     }
 }

@@ -17,45 +17,28 @@ import java.util.Optional;
  */
 public final class LeaseRows {
 
-    private static final byte LEASE = 'l';
+    static final char LEASE = 'l';
     private static final byte ATTACHED = 'k';
     private static final int HEAD_BYTES = 1 + Long.BYTES;
 
     private LeaseRows() {}
 
-    /** Where the rows of leases begin. */
-    static Bytes begin() {
-        return Bytes.wrap(new byte[] {LEASE});
-    }
-
-    /** The end of the rows of leases. */
-    public static Bytes end() {
-        return Bytes.wrap(new byte[] {LEASE + 1});
-    }
-
-    static Bytes key(long lease) {
-        return head(LEASE, lease, 0);
-    }
-
-    /** Decodes the lease id from a row key. */
-    static long lease(Bytes key) {
-        return BigEndian.getLong(key, 1);
-    }
-
     /** Where the rows of the keys that are attached to a lease begin. */
     public static Bytes attachedBegin(long lease) {
-        return head(ATTACHED, lease, 0);
+        return attached(lease, Bytes.EMPTY);
     }
 
     /** The end of the rows of the keys that are attached to a lease. */
     static Bytes attachedEnd(long lease) {
-        return head(ATTACHED, lease + 1, 0);
+        return attachedBegin(lease + 1);
     }
 
     /** The row that attaches a key to a lease. The key is given as its row in LATEST. */
     public static Bytes attached(long lease, Bytes latest) {
-        byte[] to = head(ATTACHED, lease, latest.size()).array();
-        System.arraycopy(latest.array(), latest.arrayOffset(), to, HEAD_BYTES, latest.size());
+        byte[] to = new byte[HEAD_BYTES + latest.size()];
+        to[0] = ATTACHED;
+        BigEndian.putLong(to, 1, lease);
+        latest.copyTo(to, HEAD_BYTES);
         return Bytes.wrap(to);
     }
 
@@ -82,12 +65,5 @@ public final class LeaseRows {
     /** Extracts the row key in LATEST from the row that attaches a key to a lease. */
     static Bytes latest(Bytes attached) {
         return attached.slice(HEAD_BYTES, attached.size());
-    }
-
-    private static Bytes head(byte letter, long lease, int suffixBytes) {
-        byte[] to = new byte[HEAD_BYTES + suffixBytes];
-        to[0] = letter;
-        BigEndian.putLong(to, 1, lease);
-        return Bytes.wrap(to);
     }
 }

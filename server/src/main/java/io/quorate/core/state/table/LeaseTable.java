@@ -12,29 +12,23 @@ import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.BatchCost;
 import io.quorate.core.state.row.EmptyRanges;
 import io.quorate.core.state.row.LatestCache;
-import io.quorate.core.state.row.StateTable;
 import io.quorate.core.state.row.StoredRowIterator;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
-import io.quorate.core.store.StoreCursor;
-import io.quorate.core.store.StoreView;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The leases and their attached keys. Leases are in memory and in rows, and attached keys only in
  * rows. All of it is the same on every replica, and snapshots contain it.
  */
-public final class LeaseTable implements StateTable {
+public final class LeaseTable extends ExpiringTable<LeaseRecord> {
 
     /** The value of the row that attaches a key to a lease. */
     private static final Optional<Bytes> ATTACHED = Optional.of(Bytes.EMPTY);
@@ -58,10 +52,8 @@ public final class LeaseTable implements StateTable {
     /** The TTL lease ids reserved for each entry: more than the puts that one can hold. */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
-    private final IncrementalDigest digest;
-    private final Map<Long, LeaseRecord> leases = new LinkedHashMap<>();
     private final LeaseExpiryQueue deadlines;
-    private final Map<Long, Optional<LeaseRecord>> changed = new LinkedHashMap<>();
+
     private final NavigableMap<Bytes, Attachment> attachments = new TreeMap<>();
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
     private final BatchCost cost;
@@ -69,55 +61,34 @@ public final class LeaseTable implements StateTable {
     /** Caches the key of each recent TTL lease, which saves a seek in the store. */
     private final LatestCache ttlKeyCache;
 
-    private final UserCounts counts = new UserCounts();
-
     private enum Attachment {
         MADE,
         ENDED
     }
 
-    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public LeaseTable(Store store, IncrementalDigest digest, BatchCost cost, LatestCache cache) {
+        super(LeaseRows.LEASE, digest);
         this.deadlines = new LeaseExpiryQueue(LastPromotion.of(store).time());
         this.ttlKeyCache = cache.newSharedCache();
-        this.digest = digest;
         this.cost = cost;
-        try (StoreView view = store.view();
-                StoreCursor rows =
-                        view.cursor(ColumnFamily.META, LeaseRows.begin(), LeaseRows.end())) {
-            for (; rows.isValid(); rows.next()) {
-                long id = LeaseRows.lease(rows.key());
-                LeaseRecord lease = LeaseRecord.decode(rows.value());
-                leases.put(id, lease);
-                moved(id, Optional.empty(), Optional.of(lease));
-            }
-        }
+        load(store, LeaseRecord::decode);
     }
 
     /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
-        changed.forEach((id, lease) -> moved(id, lease, Optional.ofNullable(leases.get(id))));
-        changed.clear();
+        super.begin();
         attachments.clear();
     }
 
-    /**
-     * Updates the deadlines at once, so that each entry sees the effect of the entries before it,
-     * in the same batch or not.
-     */
-    private void change(long id, Optional<LeaseRecord> after) {
-        moved(id, find(id), after);
-        changed.put(id, after);
+    @Override
+    void addDeadline(long id, LeaseRecord lease) {
+        deadlines.of(id, lease).add(id, deadlines.deadline(id, lease));
     }
 
-    private void moved(long id, Optional<LeaseRecord> before, Optional<LeaseRecord> after) {
-        before.ifPresent(lease -> deadlines.remove(id, lease));
-        after.ifPresent(lease -> deadlines.add(id, lease));
-        if (before.isPresent() && after.isPresent() && before.get().user() == after.get().user())
-            return;
-        before.ifPresent(lease -> counts.remove(lease.user()));
-        after.ifPresent(lease -> counts.add(lease.user()));
+    @Override
+    void removeDeadline(long id, LeaseRecord lease) {
+        deadlines.of(id, lease).remove(id, deadlines.deadline(id, lease));
     }
 
     /** When the first lease ends; empty if there is none. */
@@ -127,13 +98,7 @@ public final class LeaseTable implements StateTable {
 
     /** The leases that have not ended, ascending. Not to be called during a batch. */
     public List<Long> all(Owner owner) {
-        List<Long> all = new ArrayList<>();
-        leases.forEach(
-                (id, lease) -> {
-                    if (lease.isLive() && owner.sees(lease.user())) all.add(id);
-                });
-        Collections.sort(all);
-        return all;
+        return committed.keySet().stream().filter(id -> isLive(id, owner)).sorted().toList();
     }
 
     public boolean isLive(long id, Owner owner) {
@@ -152,11 +117,6 @@ public final class LeaseTable implements StateTable {
 
     private Optional<LeaseRecord> live(long id, Owner owner) {
         return find(id).filter(lease -> lease.isLive() && owner.sees(lease.user()));
-    }
-
-    private Optional<LeaseRecord> find(long id) {
-        Optional<LeaseRecord> inBatch = changed.get(id);
-        return inBatch == null ? Optional.ofNullable(leases.get(id)) : inBatch;
     }
 
     public Outcome grant(
@@ -196,11 +156,6 @@ public final class LeaseTable implements StateTable {
     /** Whether this many more leases are allowed. */
     public boolean hasCapacityFor(int more, ApplyRules rules, Owner owner) {
         return more <= 0 || counts.admits(owner.user(), more, Limits.LEASES_MAX, rules);
-    }
-
-    /** How many leases a user owns. */
-    public int countOf(long user) {
-        return counts.of(user);
     }
 
     /** Creates the lease of a single key. */
@@ -243,8 +198,7 @@ public final class LeaseTable implements StateTable {
      * gone.
      */
     public void remove(long id) {
-        if (find(id).isEmpty()) return;
-        change(id, Optional.empty());
+        if (find(id).isPresent()) change(id, Optional.empty());
     }
 
     /** The lease with the earliest deadline, if it is due. */
@@ -273,12 +227,12 @@ public final class LeaseTable implements StateTable {
         }
     }
 
-    /** Visits the keys that are attached to a lease, as rows in LATEST, until the visitor stops. */
-    public void visit(LeaseKeyReader inStore, long id, KeyVisitor visitor) {
+    /** Passes the row key of each of a lease's keys to a visitor, until it returns false. */
+    public void visit(LeaseKeyReader inStore, long id, Predicate<Bytes> visitor) {
         Optional<Bytes> cached =
                 id >= TTL_LEASE_ID_MIN ? ttlKeyCache.get(cacheKey(id)) : Optional.empty();
         if (cached.isPresent()) {
-            visitor.visit(Bytes.wrap(cached.get().toArray()));
+            visitor.test(Bytes.wrap(cached.get().toArray()));
             return;
         }
         Bytes from = LeaseRows.attachedBegin(id);
@@ -287,7 +241,7 @@ public final class LeaseTable implements StateTable {
         if (id >= TTL_LEASE_ID_MIN) {
             Optional<Bytes> only =
                     rows.isEmpty() ? inStore.singleKey(id) : Optional.of(rows.firstKey());
-            only.map(LeaseRows::latest).ifPresent(visitor::visit);
+            if (only.isPresent()) visitor.test(LeaseRows.latest(only.get()));
             return;
         }
         try (var stored = inStore.of(id, empty, cost)) {
@@ -299,39 +253,24 @@ public final class LeaseTable implements StateTable {
                 Bytes row = fromBatch ? rows.firstKey() : next.get();
                 if (next.isPresent() && next.get().equals(row)) next = next(stored);
                 boolean isEnded = fromBatch && rows.pollFirstEntry().getValue() == Attachment.ENDED;
-                if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
+                if (!isEnded && !visitor.test(LeaseRows.latest(row))) return;
             }
         }
     }
 
     /** The cache key of a lease. The id is scrambled, because consecutive ids hash poorly. */
-    private static Bytes cacheKey(long id) {
-        return LeaseRows.key(SplitMix64.mix(id));
+    private Bytes cacheKey(long id) {
+        return key(SplitMix64.mix(id));
     }
 
     private static Optional<Bytes> next(StoredRowIterator<Bytes> rows) {
         return rows.hasNext() ? Optional.of(rows.next().getKey()) : Optional.empty();
     }
 
-    /** Receives attached keys. */
-    public interface KeyVisitor {
-        /** Receives a key, as its row in LATEST. Returns whether to continue. */
-        boolean visit(Bytes latest);
-    }
-
     /** Writes what the batch changed. */
     @Override
     public void write(StoreBatch batch) {
-        changed.forEach(
-                (id, lease) -> {
-                    Bytes key = LeaseRows.key(id);
-                    Optional<Bytes> before =
-                            Optional.ofNullable(leases.get(id)).map(LeaseRecord::encode);
-                    Optional<Bytes> after = lease.map(LeaseRecord::encode);
-                    if (after.isEmpty()) batch.delete(ColumnFamily.META, key);
-                    else batch.put(ColumnFamily.META, key, after.get());
-                    digest.replaced(key, before, after);
-                });
+        super.write(batch);
         attachments.forEach(
                 (row, attachment) -> {
                     switch (attachment) {
@@ -344,27 +283,18 @@ public final class LeaseTable implements StateTable {
     /** Called when the store has written the batch. */
     @Override
     public void commit() {
-        changed.forEach(
-                (id, lease) -> {
-                    if (lease.isEmpty()) leases.remove(id);
-                    else leases.put(id, lease.get());
-                });
+        super.commit();
         attachments.forEach(this::updateCaches);
-        changed.clear();
-        begin();
+        attachments.clear();
     }
 
     private void updateCaches(Bytes row, Attachment attachment) {
         if (attachment == Attachment.MADE) empty.markFilled(row);
-        long id = LeaseRows.lease(row);
+        long id = id(row);
         if (id < TTL_LEASE_ID_MIN) return;
         switch (attachment) {
             case MADE -> ttlKeyCache.put(cacheKey(id), LeaseRows.latest(row), Bytes.EMPTY);
             case ENDED -> ttlKeyCache.remove(cacheKey(id));
         }
-    }
-
-    public int committedCount() {
-        return leases.size();
     }
 }

@@ -1,56 +1,31 @@
 package io.quorate.core.state.table;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
-import io.quorate.core.state.row.StateTable;
-import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Store;
-import io.quorate.core.store.StoreBatch;
 
-/**
- * The replicated clock (the log time), in nanoseconds. It has a row in META once a leader has
- * advanced it.
- */
-public final class LogTimeTable implements StateTable {
+/** The log time in nanoseconds: a replicated clock that leaders advance by log entries. */
+public final class LogTimeTable extends SingleRowTable<Long> {
 
-    private final IncrementalDigest digest;
-    private long committed;
-    private long pending;
+    private static final Bytes KEY = Bytes.utf8("t");
 
     public LogTimeTable(Store store, IncrementalDigest digest) {
-        this.digest = digest;
-        committed =
-                store.get(ColumnFamily.META, RowLayout.TIME_KEY).map(RowLayout::time).orElse(0L);
-        begin();
-    }
-
-    /** The time after the last batch. */
-    public long committed() {
-        return committed;
-    }
-
-    /** The time after the earlier entries of this batch. */
-    public long now() {
-        return pending;
+        super(digest, KEY, store.meta(KEY).map(LogTimeTable::decode).orElse(0L));
     }
 
     /** Advances the log time. An earlier time is ignored. */
     public void advanceTo(long nanos) {
-        pending = Math.max(pending, nanos);
+        if (nanos > now()) set(nanos);
     }
 
     @Override
-    public void begin() {
-        pending = committed;
+    Bytes encode(Long nanos) {
+        return RowLayout.eightBytes(nanos);
     }
 
-    @Override
-    public void write(StoreBatch batch) {
-        if (pending != committed) digest.put(batch, RowLayout.TIME_KEY, RowLayout.time(pending));
-    }
-
-    @Override
-    public void commit() {
-        committed = pending;
+    private static long decode(Bytes row) {
+        return RowReader.decode(row, "the time row", RowReader::fixedLong);
     }
 }

@@ -7,7 +7,6 @@ import io.quorate.core.engine.MembersCodec;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.StateTable;
-import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
@@ -27,7 +26,7 @@ public final class MembersTable implements StateTable {
 
     /** The members after the last batch, read from the store. */
     public Optional<Members> committed() {
-        return store.get(ColumnFamily.META, RowLayout.MEMBERS_KEY).map(MembersCodec::decode);
+        return store.meta(RowLayout.MEMBERS_KEY).map(MembersCodec::decode);
     }
 
     /** The members after the last entry, whichever batch it is in. */

@@ -1,7 +1,11 @@
 package io.quorate.core.state.table;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Varints;
 
 /**
  * A registered client, whose changes take effect exactly once.
@@ -13,7 +17,10 @@ import io.quorate.core.command.Command;
  * @param user the owner's id; 0 if it has no owner
  */
 record RegisteredClient(
-        Command.Order order, long ttlNanos, long deadline, long last, long lowest, long user) {
+        Command.Order order, long ttlNanos, long deadline, long last, long lowest, long user)
+        implements ExpiringTable.Row {
+
+    private static final int UNORDERED = 1;
 
     static RegisteredClient registered(Command.RegisterClient command, long now, Owner owner) {
         long ttl = command.ttlNanos();
@@ -28,12 +35,32 @@ record RegisteredClient(
 
     /** The client after one more change. */
     RegisteredClient afterWrite(long sequence, long lowestUnanswered) {
+        long newLast = Math.max(last, sequence);
+        long newLowest = Math.max(lowest, lowestUnanswered);
+        return new RegisteredClient(order, ttlNanos, deadline, newLast, newLowest, user);
+    }
+
+    @Override
+    public Bytes encode() {
+        var to = new RowWriter(6 * Varints.BYTES_MAX);
+        to.unsignedByte(order == Command.Order.ANY ? UNORDERED : 0);
+        to.varint(ttlNanos).varint(deadline).varint(last).varint(lowest);
+        return (user == 0 ? to : to.varint(user)).done();
+    }
+
+    static RegisteredClient decode(Bytes row) {
+        return RowReader.decode(row, "a client", RegisteredClient::read);
+    }
+
+    private static RegisteredClient read(RowReader from) {
+        int flags = from.unsignedByte();
+        if (flags > UNORDERED) throw from.malformed("has the unknown flags " + flags);
         return new RegisteredClient(
-                order,
-                ttlNanos,
-                deadline,
-                Math.max(last, sequence),
-                Math.max(lowest, lowestUnanswered),
-                user);
+                flags == UNORDERED ? Command.Order.ANY : Command.Order.BY_SEQUENCE,
+                from.varint(),
+                from.varint(),
+                from.varint(),
+                from.varint(),
+                from.isAtEnd() ? 0 : from.varint());
     }
 }

@@ -32,7 +32,7 @@ public final class RevisionJumps {
 
     /** Loads the jumps from a store. */
     public static RevisionJumps of(Store store) {
-        Bytes row = store.get(ColumnFamily.META, KEY).orElse(Bytes.EMPTY);
+        Bytes row = store.meta(KEY).orElse(Bytes.EMPTY);
         return new RevisionJumps(RowLayout.longMap(row));
     }
 

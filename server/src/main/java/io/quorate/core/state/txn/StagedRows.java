@@ -4,12 +4,11 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.StateTable;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
-import io.quorate.core.store.StoreCursor;
-import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,23 +41,23 @@ final class StagedRows implements StateTable {
         this.cost = cost;
     }
 
-    /** Reads the rows of a range from the store, before the first batch. */
-    void load(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> each) {
-        try (StoreView view = store.view();
-                StoreCursor rows = view.cursor(ColumnFamily.META, from, to)) {
-            for (; rows.isValid(); rows.next()) {
-                Bytes key = Bytes.wrap(rows.key().toArray());
-                Bytes value = Bytes.wrap(rows.value().toArray());
-                digests.put(key, digest.of(key, value));
-                each.accept(key, value);
-            }
-        }
+    /** Reads the rows whose keys begin with a letter from the store, before the first batch. */
+    void load(char letter, BiConsumer<Bytes, Bytes> each) {
+        store.forEachMeta(
+                RowLayout.prefix(letter),
+                RowLayout.prefix(letter + 1),
+                (storedKey, storedValue) -> {
+                    Bytes key = Bytes.wrap(storedKey.toArray());
+                    Bytes value = Bytes.wrap(storedValue.toArray());
+                    digests.put(key, digest.of(key, value));
+                    each.accept(key, value);
+                });
         undo.clear();
     }
 
     /** A row as the last batch has left it. */
     Optional<Bytes> stored(Bytes key) {
-        return store.get(ColumnFamily.META, key);
+        return store.meta(key);
     }
 
     void put(Bytes key, Bytes value) {
@@ -90,11 +89,7 @@ final class StagedRows implements StateTable {
     }
 
     private <K, V> void restoreOnUndo(Map<K, V> map, K key, V before) {
-        onUndo(
-                () -> {
-                    if (before == null) map.remove(key);
-                    else map.put(key, before);
-                });
+        onUndo(before == null ? () -> map.remove(key) : () -> map.put(key, before));
     }
 
     void onUndo(Runnable action) {
@@ -118,11 +113,7 @@ final class StagedRows implements StateTable {
 
     @Override
     public void write(StoreBatch batch) {
-        changed.forEach(
-                (key, value) -> {
-                    if (value.isPresent()) batch.put(ColumnFamily.META, key, value.get());
-                    else batch.delete(ColumnFamily.META, key);
-                });
+        changed.forEach((key, value) -> batch.set(ColumnFamily.META, key, value));
     }
 
     @Override

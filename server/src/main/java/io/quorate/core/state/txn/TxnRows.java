@@ -30,8 +30,7 @@ import java.util.function.Consumer;
  */
 public final class TxnRows {
 
-    public static final Bytes BEGIN = Bytes.utf8("x");
-    public static final Bytes END = Bytes.utf8("y");
+    public static final char LETTER = 'x';
 
     static final int LAST = 'n';
     static final int TRANSACTION = 't';
@@ -48,7 +47,7 @@ public final class TxnRows {
     private TxnRows() {}
 
     private static RowWriter head(int kind) {
-        return new RowWriter(24).raw(BEGIN).unsignedByte(kind);
+        return new RowWriter(24).unsignedByte(LETTER).unsignedByte(kind);
     }
 
     static Bytes key(int kind, GroupId group) {

@@ -65,7 +65,7 @@ public final class TxnTable implements StateTable {
         this.endsWithItsKeyspace = InitialState.idBase(store) != 0;
         this.digest = digest;
         this.rows = new StagedRows(store, digest, cost);
-        rows.load(TxnRows.BEGIN, TxnRows.END, this::load);
+        rows.load(TxnRows.LETTER, this::load);
     }
 
     private void load(Bytes key, Bytes row) {

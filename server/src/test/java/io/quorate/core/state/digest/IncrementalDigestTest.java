@@ -178,7 +178,7 @@ class IncrementalDigestTest {
         Digest kept = machine.digest();
         StoreBatch batch = store.batch();
         batch.delete(ColumnFamily.META, DigestCoverage.KEY);
-        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.format(2));
+        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.varint(2));
         assertTrue(store.write(batch));
         assertThrows(InvariantViolation.class, () -> new KeyValueMachine(store));
         store.stall(true);

@@ -272,7 +272,7 @@ class KeyspaceTableTest {
     void countsOnceWhatTheDefaultOneHeldBefore() {
         apply(put(1, "a", "bc"), put(1, "d", ""));
         StoreBatch batch = store.batch();
-        batch.delete(ColumnFamily.META, KeyspaceRows.key(1));
+        batch.delete(ColumnFamily.META, KeyspaceTable.key(1));
         store.write(batch);
         machine = new KeyValueMachine(store);
         assertEquals(new Usage(2, 4), usage("default"));

@@ -1,5 +1,6 @@
 package io.quorate.core.state.table;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
@@ -29,10 +30,10 @@ public record StoredClient(
         Map<Long, StoredClient> all = new TreeMap<>();
         try (StoreView view = store.view();
                 StoreCursor rows =
-                        view.cursor(ColumnFamily.META, ClientRows.begin(), ClientRows.end())) {
+                        view.cursor(ColumnFamily.META, Bytes.utf8("c"), Bytes.utf8("d"))) {
             for (; rows.isValid(); rows.next()) {
-                long id = ClientRows.client(rows.key());
-                RegisteredClient client = ClientRows.decode(rows.value());
+                long id = ExpiringTable.id(rows.key());
+                RegisteredClient client = RegisteredClient.decode(rows.value());
                 all.put(
                         id,
                         new StoredClient(
@@ -50,7 +51,7 @@ public record StoredClient(
     private static List<Long> kept(Store store, long id, RegisteredClient client) {
         List<Long> kept = new ArrayList<>();
         for (long sequence = client.lowest(); sequence <= client.last(); sequence++) {
-            if (store.get(ColumnFamily.META, ClientRows.outcomeKey(id, sequence)).isPresent()) {
+            if (store.get(ColumnFamily.META, CachedOutcome.key(id, sequence)).isPresent()) {
                 kept.add(sequence);
             }
         }

@@ -25,9 +25,9 @@ public record StoredLease(long ttlNanos, long deadline, List<Keys.One> keys) {
         Map<Long, StoredLease> all = new TreeMap<>();
         try (StoreView view = store.view();
                 StoreCursor rows =
-                        view.cursor(ColumnFamily.META, LeaseRows.begin(), LeaseRows.end())) {
+                        view.cursor(ColumnFamily.META, Bytes.utf8("l"), Bytes.utf8("m"))) {
             for (; rows.isValid(); rows.next()) {
-                long id = LeaseRows.lease(rows.key());
+                long id = ExpiringTable.id(rows.key());
                 LeaseRecord lease = LeaseRecord.decode(rows.value());
                 all.put(id, new StoredLease(lease.ttlNanos(), lease.deadline(), keys(view, id)));
             }

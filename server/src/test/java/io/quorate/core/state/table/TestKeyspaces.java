@@ -30,8 +30,9 @@ public final class TestKeyspaces {
                             KeyspaceLimits.NONE,
                             Usage.NONE,
                             Keyspace.Stage.LIVE);
-            batch.put(ColumnFamily.META, KeyspaceRows.key(id), keyspace.encode());
-            digest.replaced(KeyspaceRows.key(id), Optional.empty(), Optional.of(keyspace.encode()));
+            batch.put(ColumnFamily.META, KeyspaceTable.key(id), keyspace.encode());
+            digest.replaced(
+                    KeyspaceTable.key(id), Optional.empty(), Optional.of(keyspace.encode()));
         }
         digest.write(batch);
         if (!store.write(batch) || !store.flush()) {

@@ -1,0 +1,65 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.store.StoreBatch;
+
+/**
+ * A table that holds one immutable value, in one row of the store's metadata. The row does not
+ * exist until the value first changes, and the state's digest covers it.
+ */
+public abstract class SingleRowTable<T> implements StateTable {
+
+    private final IncrementalDigest digest;
+    private final Bytes key;
+    private T committed;
+    private T pending;
+    private boolean isChanged;
+
+    SingleRowTable(IncrementalDigest digest, Bytes key, T stored) {
+        this.digest = digest;
+        this.key = key;
+        this.committed = stored;
+        this.pending = stored;
+    }
+
+    abstract Bytes encode(T value);
+
+    /** The value after the last batch that the store has written. */
+    public T committed() {
+        return committed;
+    }
+
+    /** The value after the entries applied so far, including those of the current batch. */
+    public T now() {
+        return pending;
+    }
+
+    /** Replaces the value. Passing the very object that {@link #now} returns changes nothing. */
+    void set(T next) {
+        isChanged |= next != pending;
+        pending = next;
+    }
+
+    /** Whether the value was replaced since the last {@link #begin}. */
+    boolean isChanged() {
+        return isChanged;
+    }
+
+    @Override
+    public void begin() {
+        pending = committed;
+        isChanged = false;
+    }
+
+    @Override
+    public void write(StoreBatch batch) {
+        if (isChanged) digest.put(batch, key, encode(pending));
+    }
+
+    @Override
+    public void commit() {
+        committed = pending;
+    }
+}
