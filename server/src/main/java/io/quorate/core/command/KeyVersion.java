@@ -12,4 +12,8 @@ public record KeyVersion(Bytes key, Version version) {
     public int bytes() {
         return OVERHEAD_BYTES + key.size() + version.value().size();
     }
+
+    public KeyVersion withoutValue() {
+        return new KeyVersion(key, version.withoutValue());
+    }
 }

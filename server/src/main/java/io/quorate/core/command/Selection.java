@@ -19,6 +19,10 @@ import java.util.function.BooleanSupplier;
 public record Selection(
         Filter filter, Order order, long limit, Retained retained, BooleanSupplier isWanted) {
 
+    /** All keys with their values, ascending by key. */
+    public static final Selection ALL =
+            new Selection(Filter.ALL, Order.NATURAL, Long.MAX_VALUE, Retained.WHOLE, () -> true);
+
     /** Bounds on a key's revisions, all inclusive. */
     public record Filter(
             long minModRevision,

@@ -38,15 +38,10 @@ public final class TxnCodec {
                 write(to, prepare.part());
                 write(to, prepare.writers());
             }
-            case Command.Decide(TxnId id, Decision decision) -> {
-                write(to, id);
-                write(to, decision);
-            }
+            case Command.Decide(TxnId id, Decision decision) -> write(write(to, id), decision);
             case Command.Finish(TxnId id) -> write(to, id);
-            case Command.Close(TxnId id, Optional<Outcome> response) -> {
-                write(to, id);
-                to.optional(response, its -> OutcomeCodec.write(to, its));
-            }
+            case Command.Close(TxnId id, Optional<Outcome> response) ->
+                    write(to, id).optional(response, its -> OutcomeCodec.write(to, its));
             case Command.Release(GroupId coordinator, OpenTxns txns) ->
                     txns.write(to.varint(coordinator.value()));
         }
@@ -84,8 +79,8 @@ public final class TxnCodec {
         throw from.malformed("has a part that is no transaction");
     }
 
-    public static void write(RowWriter to, TxnId id) {
-        to.varint(id.coordinator().value()).varint(id.number());
+    public static RowWriter write(RowWriter to, TxnId id) {
+        return to.varint(id.coordinator().value()).varint(id.number());
     }
 
     public static TxnId id(RowReader from) {

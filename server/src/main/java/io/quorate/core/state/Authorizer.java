@@ -22,7 +22,11 @@ import java.util.OptionalLong;
  * member that accepted the command has checked it before, but permissions may have changed since. A
  * refused command changes no row.
  */
-final class Authorizer {
+record Authorizer(
+        AccountTable accounts,
+        ClientTable clients,
+        LeaseTable leases,
+        ClusterVersionTable version) {
 
     /** What to do with a command. */
     sealed interface Verdict {
@@ -30,22 +34,6 @@ final class Authorizer {
         record Execute(Command command, Owner owner) implements Verdict {}
 
         record Refuse(Rejection why) implements Verdict {}
-    }
-
-    private final AccountTable accounts;
-    private final ClientTable clients;
-    private final LeaseTable leases;
-    private final ClusterVersionTable version;
-
-    Authorizer(
-            AccountTable accounts,
-            ClientTable clients,
-            LeaseTable leases,
-            ClusterVersionTable version) {
-        this.version = version;
-        this.accounts = accounts;
-        this.clients = clients;
-        this.leases = leases;
     }
 
     Verdict authorize(Command command) {
@@ -73,10 +61,10 @@ final class Authorizer {
             if (earlier.filter(Outcome.Begun.class::isInstance).isPresent())
                 return new Verdict.Refuse(new Rejection.KeyLocked());
             boolean wasDone = earlier.filter(Authorizer::isDone).isPresent();
-            boolean mayComeAgain =
+            boolean maySignInAgain =
                     access == Access.UNAUTHENTICATED && !request.caller().isAnonymous();
             return new Verdict.Refuse(
-                    wasDone && !mayComeAgain
+                    wasDone && !maySignInAgain
                             ? new Rejection.ResponseWithheld()
                             : new Rejection.Forbidden(access));
         }

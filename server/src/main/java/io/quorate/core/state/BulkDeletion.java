@@ -18,7 +18,6 @@ import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
-import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +74,7 @@ final class BulkDeletion {
 
     BulkDeletion(Tables state, Keys.Range keys) {
         this.state = state;
-        this.span = KeySpan.ofRange(keys.keyspace(), keys.start(), keys.endOrEmpty());
+        this.span = KeySpan.of(keys);
         this.next = span.from();
         if (!state.keyspaces().isLive(keys.keyspace()))
             reject(new Rejection.UnknownKeyspace(keys.keyspace()));
@@ -91,9 +90,7 @@ final class BulkDeletion {
     boolean step(StoreBatch batch) {
         var page = new Page();
         state.rows().begin();
-        try (StoreView view = state.store().view()) {
-            state.rows().scan(view, next, span.to(), page);
-        }
+        state.rows().scan(new KeySpan(next, span.to()), page);
         if (phase == Phase.MEASURING) page.rows.forEach(this::measure);
         else if (!copy(page, batch)) return false;
         next = page.rest.orElse(span.from());

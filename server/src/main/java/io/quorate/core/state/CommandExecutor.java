@@ -17,8 +17,8 @@ import io.quorate.core.command.Query;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.TxnPart;
 import io.quorate.core.command.Usage;
-import io.quorate.core.command.Version;
 import io.quorate.core.state.batch.EntryChanges;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.state.table.KeyspaceTable;
@@ -328,21 +328,15 @@ final class CommandExecutor {
         budget.begin(entryRules);
         int[] count = {0};
         boolean[] all = {true};
-        Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
-        Bytes to = RowLayout.end(keyspace, Bytes.EMPTY);
-        try (StoreView view = views.get()) {
-            entryChanges.scan(
-                    view,
-                    from,
-                    to,
-                    (row, live) -> {
-                        all[0] =
-                                count[0]++ < Limits.REMOVED_KEYS_MAX
-                                        && budget.countDeleted(row, live, Previous.LEFT_OUT);
-                        if (all[0]) entryChanges.drop(row, live);
-                        return all[0];
-                    });
-        }
+        entryChanges.scan(
+                KeySpan.ofKeyspace(keyspace),
+                (row, live) -> {
+                    all[0] =
+                            count[0]++ < Limits.REMOVED_KEYS_MAX
+                                    && budget.countDeleted(row, live, Previous.LEFT_OUT);
+                    if (all[0]) entryChanges.drop(row, live);
+                    return all[0];
+                });
         entryChanges.commitDropped();
         if (all[0]) keyspaces.purge(keyspace);
     }
@@ -353,10 +347,7 @@ final class CommandExecutor {
      */
     void skipTombstones(int keyspace) {
         entryChanges.begin();
-        try (StoreView view = views.get()) {
-            Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
-            entryChanges.scan(view, from, RowLayout.end(keyspace, Bytes.EMPTY), (_, _) -> false);
-        }
+        entryChanges.scan(KeySpan.ofKeyspace(keyspace), (_, _) -> false);
     }
 
     private Outcome executeOperation(Operation operation) {
@@ -386,17 +377,14 @@ final class CommandExecutor {
             budget.reject(new Rejection.UnknownLease(put.lease()));
             return new Outcome.Nothing();
         }
-        entryChanges.put(
-                row, live, put.value(), put.ttlNanos() == 0 ? put.lease() : live(put.ttlNanos()));
-        return new Outcome.Put(
-                entryChanges.revision(),
-                put.previous() == Previous.WANTED
-                        ? live.map(VersionRow::version).map(Version::copied)
-                        : Optional.empty());
+        long lease = put.ttlNanos() == 0 ? put.lease() : newTtlLease(put.ttlNanos());
+        entryChanges.put(row, live, put.value(), lease);
+        Optional<VersionRow> previous = put.previous() == Previous.WANTED ? live : Optional.empty();
+        return new Outcome.Put(entryChanges.revision(), previous.map(it -> it.version().copied()));
     }
 
     /** Returns the id of a new lease for one key's TTL. It is granted if the command succeeds. */
-    private long live(long ttlNanos) {
+    private long newTtlLease(long ttlNanos) {
         if (rules == ApplyRules.OF_VERSION_1
                 && !leases.hasCapacityFor(ttlLeases.size() + 1, rules, owner)) {
             budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
@@ -471,27 +459,19 @@ final class CommandExecutor {
         switch (keys) {
             case Keys.One one -> {
                 Bytes row = RowLayout.latest(one.keyspace(), one.key());
-                entryChanges
-                        .live(row)
-                        .filter(live -> budget.countRead(live.size()) && mayLock(live))
-                        .ifPresent(live -> visitor.visit(row, live));
+                entryChanges.live(row).ifPresent(live -> offer(row, live, visitor));
             }
             case Keys.Range range -> {
-                Bytes from = RowLayout.begin(range.keyspace(), range.start());
-                Bytes to = RowLayout.end(range.keyspace(), range.endOrEmpty());
-                if (from.compareTo(to) >= 0) return;
-                try (StoreView view = views.get()) {
-                    entryChanges.scan(
-                            view,
-                            from,
-                            to,
-                            (row, live) ->
-                                    budget.countKey()
-                                            && budget.countRead(live.size())
-                                            && mayLock(live)
-                                            && visitor.visit(row, live));
-                }
+                KeySpan span = KeySpan.of(range);
+                if (span.isEmpty()) return;
+                entryChanges.scan(
+                        span, (row, live) -> budget.countKey() && offer(row, live, visitor));
             }
         }
+    }
+
+    /** Passes a key to a visitor if the entry may read it. Returns whether to continue. */
+    private boolean offer(Bytes row, VersionRow live, EntryChanges.Visitor visitor) {
+        return budget.countRead(live.size()) && mayLock(live) && visitor.visit(row, live);
     }
 }

@@ -18,25 +18,23 @@ final class EntryBudget {
 
     private int keysMax;
     private int keys;
-    private long readMax;
-    private long countRead;
+    private boolean isOfVersion1;
+    private long readBytes;
     private long bytesMax;
     private long endedBytesMax;
     private long endedBytes;
 
     private long bytes;
     private int versions;
-    private long deletedKeyBytesMax;
+
     private long deletedKeyBytes;
     private Optional<Rejection> rejection = Optional.empty();
 
     void begin(ApplyRules rules) {
-        boolean isOfVersion1 = rules == ApplyRules.OF_VERSION_1;
+        isOfVersion1 = rules == ApplyRules.OF_VERSION_1;
         keysMax = Limits.ENTRY_KEYS_MAX;
         keys = 0;
-        readMax = isOfVersion1 ? Long.MAX_VALUE : Limits.ENTRY_READ_BYTES_MAX;
-        countRead = 0;
-        deletedKeyBytesMax = isOfVersion1 ? Long.MAX_VALUE : Limits.ENTRY_KEY_BYTES_MAX;
+        readBytes = 0;
         deletedKeyBytes = 0;
         bytesMax = Limits.ENTRY_BYTES_MAX;
         bytes = 0;
@@ -77,9 +75,7 @@ final class EntryBudget {
 
     /** Counts one more key of a range. Returns whether the entry may continue. */
     boolean countKey() {
-        if (++keys > keysMax) {
-            reject(new Rejection.TooManyKeys(keysMax));
-        }
+        if (++keys > keysMax) reject(new Rejection.TooManyKeys(keysMax));
         return rejection.isEmpty();
     }
 
@@ -88,8 +84,9 @@ final class EntryBudget {
      * entry may continue.
      */
     boolean countRead(int size) {
-        countRead += size;
-        if (countRead > readMax) reject(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
+        readBytes += size;
+        if (!isOfVersion1 && readBytes > Limits.ENTRY_READ_BYTES_MAX)
+            reject(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
         return rejection.isEmpty();
     }
 
@@ -121,7 +118,7 @@ final class EntryBudget {
      */
     boolean countDeleted(Bytes row, VersionRow live, Previous previous) {
         deletedKeyBytes += row.size();
-        if (deletedKeyBytes > deletedKeyBytesMax)
+        if (!isOfVersion1 && deletedKeyBytes > Limits.ENTRY_KEY_BYTES_MAX)
             reject(new Rejection.TooManyBytes(Limits.ENTRY_KEY_BYTES_MAX));
         return countEnded(live.size(), previous);
     }

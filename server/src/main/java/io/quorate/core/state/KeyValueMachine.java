@@ -169,7 +169,7 @@ public final class KeyValueMachine {
                         keyspaces,
                         directory,
                         accounts,
-                        txns,
+                        txns.rows(),
                         comparison,
                         version,
                         digest);

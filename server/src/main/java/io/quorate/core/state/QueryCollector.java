@@ -41,10 +41,8 @@ final class QueryCollector implements EntryChanges.Visitor {
         count++;
         if (query.content() == Query.Content.COUNT) return true;
         boolean isValueHeld = query.content() == Query.Content.VALUES || isSortedByValue();
-        found.add(
-                new KeyVersion(
-                        RowLayout.key(row),
-                        isValueHeld ? version.copied() : version.withoutValue()));
+        Version held = isValueHeld ? version.copied() : version.withoutValue();
+        found.add(new KeyVersion(RowLayout.key(row), held));
         return budget.countHeld(row.size() + (isValueHeld ? live.size() : 0));
     }
 
@@ -59,9 +57,8 @@ final class QueryCollector implements EntryChanges.Visitor {
      */
     Outcome.Read outcome(long revision) {
         if (query.isSorted()) sort();
-        if (query.content() == Query.Content.KEYS && isSortedByValue()) {
-            found.replaceAll(each -> new KeyVersion(each.key(), each.version().withoutValue()));
-        }
+        if (query.content() == Query.Content.KEYS && isSortedByValue())
+            found.replaceAll(KeyVersion::withoutValue);
         return new Outcome.Read(revision, found, count, more);
     }
 

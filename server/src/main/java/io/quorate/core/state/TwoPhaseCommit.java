@@ -27,28 +27,14 @@ import java.util.Optional;
  * <p>A part cannot fail after a yes vote: its locks keep the rows that it read from changing, and
  * the space that it needs is reserved.
  */
-final class TwoPhaseCommit {
+record TwoPhaseCommit(
+        TxnTable txns,
+        CommandExecutor executor,
+        Authorizer authorizer,
+        AccountTable accounts,
+        ClientTable clients) {
 
     private static final Outcome NOTHING = new Outcome.Nothing();
-
-    private final TxnTable txns;
-    private final CommandExecutor executor;
-    private final Authorizer authorizer;
-    private final AccountTable accounts;
-    private final ClientTable clients;
-
-    TwoPhaseCommit(
-            TxnTable txns,
-            CommandExecutor executor,
-            Authorizer authorizer,
-            AccountTable accounts,
-            ClientTable clients) {
-        this.txns = txns;
-        this.executor = executor;
-        this.authorizer = authorizer;
-        this.accounts = accounts;
-        this.clients = clients;
-    }
 
     /**
      * Begins a transaction across groups. Its first part (the coordinating group's operations) is
@@ -138,11 +124,9 @@ final class TwoPhaseCommit {
     private void close(Command.Close close) {
         Optional<Transaction> txn = txns.coordinated(close.id());
         if (txn.isEmpty()) return;
-        close.response()
-                .ifPresent(
-                        response ->
-                                clients.replaceOutcome(
-                                        txn.get().client(), txn.get().sequence(), response));
+        if (close.response().isPresent())
+            clients.replaceOutcome(
+                    txn.get().client(), txn.get().sequence(), close.response().get());
         txns.close(close.id());
     }
 }

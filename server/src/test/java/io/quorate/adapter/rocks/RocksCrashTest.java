@@ -9,6 +9,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -167,7 +168,8 @@ class RocksCrashTest {
 
     private static List<KeyVersion> all(KeyValueView view, long revision) {
         try (RangeCursor cursor =
-                view.rangeAt(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY, revision)) {
+                view.rangeAt(
+                        Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY, revision, Selection.ALL)) {
             return cursor.next(Long.MAX_VALUE, Integer.MAX_VALUE).versions();
         }
     }

@@ -19,8 +19,10 @@ import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.digest.DigestCoverage;
+import io.quorate.core.state.mvcc.Feeds;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -104,7 +106,12 @@ class BulkDeletionTest {
             try (KeyValueView view = state.view()) {
                 for (long at : new long[] {1, 2, 3, view.revision() - 1, view.revision()}) {
                     try (RangeCursor keys =
-                            view.rangeAt(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY, at)) {
+                            view.rangeAt(
+                                    Keyspaces.DEFAULT,
+                                    Bytes.EMPTY,
+                                    Bytes.EMPTY,
+                                    at,
+                                    Selection.ALL)) {
                         all.add(keys.next(Long.MAX_VALUE, Integer.MAX_VALUE));
                     }
                     all.add(view.getAt(Keyspaces.DEFAULT, key(200), at));
@@ -113,7 +120,8 @@ class BulkDeletionTest {
                         WatchSelector.allOf(
                                 KeySpan.ofRange(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY));
                 all.add(
-                        view.changes(
+                        Feeds.page(
+                                view,
                                 everything,
                                 ChangeId.first(1),
                                 Integer.MAX_VALUE,

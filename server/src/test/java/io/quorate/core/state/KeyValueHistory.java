@@ -13,6 +13,7 @@ import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.RandomCommands;
+import io.quorate.core.command.Selection;
 import io.quorate.core.command.Usage;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
@@ -293,7 +294,7 @@ final class KeyValueHistory {
         List<KeyVersion> expected = model.rangeAt(keyspace, start, end, at);
         List<KeyVersion> found = new ArrayList<>();
         boolean last = false;
-        try (RangeCursor cursor = view.rangeAt(keyspace, start, end, at)) {
+        try (RangeCursor cursor = view.rangeAt(keyspace, start, end, at, Selection.ALL)) {
             while (!last) {
                 int keysMax = 1 + random.nextInt(5);
                 KeyPage page = cursor.next(keysMax, random.nextInt(400));

@@ -12,6 +12,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Selection;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
@@ -137,7 +138,8 @@ class KeyValueMachineTest {
             assertEquals(List.of("a"), keys(view, "", "", 1));
             assertThrows(InvariantViolation.class, () -> view.getAt(1, bytes("a"), 2));
             assertThrows(
-                    InvariantViolation.class, () -> view.rangeAt(1, Bytes.EMPTY, Bytes.EMPTY, 2));
+                    InvariantViolation.class,
+                    () -> view.rangeAt(1, Bytes.EMPTY, Bytes.EMPTY, 2, Selection.ALL));
         }
     }
 
@@ -172,7 +174,7 @@ class KeyValueMachineTest {
     }
 
     private static List<String> keys(KeyValueView view, String start, String end, long at) {
-        try (RangeCursor cursor = view.rangeAt(1, bytes(start), bytes(end), at)) {
+        try (RangeCursor cursor = view.rangeAt(1, bytes(start), bytes(end), at, Selection.ALL)) {
             return cursor.next(100, 1 << 20).versions().stream()
                     .map(
                             found ->

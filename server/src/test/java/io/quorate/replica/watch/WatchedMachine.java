@@ -11,6 +11,7 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.Feeds;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -129,7 +130,7 @@ final class WatchedMachine {
     List<KeyEvent> all(WatchSelector selector, long from) {
         int all = Integer.MAX_VALUE;
         try (KeyValueView view = state.view()) {
-            return view.changes(selector, ChangeId.first(from), all, all).events();
+            return Feeds.page(view, selector, ChangeId.first(from), all, all).events();
         }
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Selection;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -155,7 +156,8 @@ public final class HistoryWorkload {
             asked.crashPoint();
             KeyValueView view = state.view();
             RangeCursor cursor =
-                    view.rangeAt(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY, revision);
+                    view.rangeAt(
+                            Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY, revision, Selection.ALL);
             world.hit(Situation.PAST_READ_DONE);
             look(view, cursor, state.compactedRevision());
         }

@@ -10,6 +10,7 @@ import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
 
@@ -80,6 +81,11 @@ public final class BatchChanges implements StateTable {
     /** The changed rows of LATEST (the table of current versions). */
     ChangedRows rows() {
         return rows;
+    }
+
+    /** A view of the store, which does not have this batch yet. The caller closes it. */
+    StoreView storeView() {
+        return store.view();
     }
 
     /** Changes a key; an empty value removes it. */

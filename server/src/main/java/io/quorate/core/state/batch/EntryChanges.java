@@ -1,6 +1,7 @@
 package io.quorate.core.state.batch;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.VersionChain;
 import io.quorate.core.state.row.BatchCost;
 import io.quorate.core.state.row.ChangeId;
@@ -111,9 +112,11 @@ public final class EntryChanges {
         return live;
     }
 
-    /** Visits the live rows of a range of LATEST (the table of current versions). */
-    public void scan(StoreView view, Bytes from, Bytes to, Visitor visitor) {
-        liveRows.visit(view, new EmptyRanges.Span(from, to), visitor);
+    /** Visits the live keys of a range, as they are after the changes so far. */
+    public void scan(KeySpan span, Visitor visitor) {
+        try (StoreView view = batchChanges.storeView()) {
+            liveRows.visit(view, new EmptyRanges.Span(span.from(), span.to()), visitor);
+        }
     }
 
     /** Puts a value. The caller passes the live row that it supersedes. */

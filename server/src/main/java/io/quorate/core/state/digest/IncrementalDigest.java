@@ -109,7 +109,8 @@ public final class IncrementalDigest implements StateTable {
      * Writes or removes a row of META, at most once per batch. No other code may write that row.
      */
     public void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
-        replaced(key, cachedRows.containsKey(key) ? cachedRows.get(key) : store.meta(key), value);
+        Optional<Bytes> cached = cachedRows.get(key);
+        replaced(key, cached == null ? store.meta(key) : cached, value);
         setInBatch.put(key, value);
         batch.set(ColumnFamily.META, key, value);
     }

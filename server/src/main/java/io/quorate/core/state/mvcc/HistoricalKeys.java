@@ -5,7 +5,6 @@ import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
-import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
@@ -38,21 +37,12 @@ final class HistoricalKeys implements RangeCursor.Keys {
             Bytes key = nextKey();
             Optional<Bytes> row = advanceLatest(key);
             Optional<ChangeId> indexed = advanceHistory(key);
-            Optional<Version> version = version(row, indexed);
+            Optional<Version> version = VersionChain.versionAt(view, row, () -> indexed, revision);
             if (version.isPresent()) {
                 return Optional.of(new KeyVersion(RowLayout.key(key), version.get()));
             }
         }
         return Optional.empty();
-    }
-
-    private Optional<Version> version(Optional<Bytes> row, Optional<ChangeId> indexed) {
-        Optional<ChangeId> last = row.map(live -> VersionRow.headOf(live).change());
-        if (last.isPresent() && last.get().revision() <= revision) {
-            return row.map(VersionRow::decode);
-        }
-        return indexed.or(() -> last)
-                .flatMap(change -> VersionChain.versionAt(view, change, revision));
     }
 
     private Bytes nextKey() {

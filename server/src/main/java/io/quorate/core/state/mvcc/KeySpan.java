@@ -33,6 +33,11 @@ public record KeySpan(Bytes from, Bytes to) {
         return new KeySpan(RowLayout.begin(keyspace, start), RowLayout.end(keyspace, endOrEmpty));
     }
 
+    /** All keys of a keyspace. */
+    public static KeySpan ofKeyspace(int keyspace) {
+        return ofRange(keyspace, Bytes.EMPTY, Bytes.EMPTY);
+    }
+
     public static KeySpan of(Keys keys) {
         return switch (keys) {
             case Keys.One(int keyspace, Bytes key) -> ofKey(keyspace, key);

@@ -11,7 +11,6 @@ import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.store.ColumnFamily;
-import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 import java.util.List;
@@ -21,62 +20,30 @@ import java.util.function.BooleanSupplier;
 /**
  * A read-only MVCC snapshot: the key-value state at the moment when the view was taken, with all
  * earlier revisions. Any thread may use it, but only one at a time.
+ *
+ * @param applied the last log entry that the view shows
+ * @param compactedRevision the first revision that can be read or watched; 0 if history was never
+ *     compacted
+ * @param digest the incrementally maintained state hash. A scan of the rows gives the same, unless
+ *     they are corrupt
  */
-public final class KeyValueView implements AutoCloseable {
-
-    private final StoreView view;
-    private final LogId applied;
-    private final long revision;
-    private final long compacted;
-    private final Digest digest;
-    private final RangeCounts counts;
-
-    public KeyValueView(
-            StoreView view,
-            LogId applied,
-            long revision,
-            long compacted,
-            Digest digest,
-            RangeCounts counts) {
-        this.counts = counts;
-        this.digest = digest;
-        this.view = view;
-        this.applied = applied;
-        this.revision = revision;
-        this.compacted = compacted;
-    }
-
-    /** The last entry that the view shows. */
-    public LogId applied() {
-        return applied;
-    }
-
-    /** The revision that the view shows. */
-    public long revision() {
-        return revision;
-    }
-
-    /**
-     * The incrementally maintained state hash. A scan of the rows gives the same, unless they are
-     * corrupt.
-     */
-    public Digest digest() {
-        return digest;
-    }
+public record KeyValueView(
+        StoreView store,
+        LogId applied,
+        long revision,
+        long compactedRevision,
+        Digest digest,
+        RangeCounts counts)
+        implements AutoCloseable {
 
     /** Computes the digest again from the rows. The scan closes the view. */
     public DigestScan scan() {
-        return new DigestScan(view);
-    }
-
-    /** A cursor over a range of metadata rows, such as those of leases. The caller closes it. */
-    public StoreCursor metaRows(Bytes from, Bytes to) {
-        return view.cursor(ColumnFamily.META, from, to);
+        return new DigestScan(store);
     }
 
     /** The live version of a key. */
     public Optional<Version> get(int keyspace, Bytes key) {
-        return view.get(ColumnFamily.LATEST, RowLayout.latest(keyspace, key))
+        return store.get(ColumnFamily.LATEST, RowLayout.latest(keyspace, key))
                 .map(VersionRow::decode);
     }
 
@@ -88,11 +55,9 @@ public final class KeyValueView implements AutoCloseable {
     public Optional<Version> getAt(int keyspace, Bytes key, long at) {
         requireReadable(at);
         Bytes row = RowLayout.latest(keyspace, key);
-        Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);
-        Optional<ChangeId> last = latest.map(live -> VersionRow.headOf(live).change());
-        if (last.isPresent() && last.get().revision() <= at) return latest.map(VersionRow::decode);
-        Optional<ChangeId> later = VersionChain.nextIndexedChange(view, row, at).or(() -> last);
-        return later.flatMap(change -> VersionChain.versionAt(view, change, at));
+        Optional<Bytes> latest = store.get(ColumnFamily.LATEST, row);
+        return VersionChain.versionAt(
+                store, latest, () -> VersionChain.nextIndexedChange(store, row, at), at);
     }
 
     /**
@@ -102,39 +67,19 @@ public final class KeyValueView implements AutoCloseable {
      * @param endOrEmpty the key after the range; empty for none
      */
     public RangeCursor range(int keyspace, Bytes start, Bytes endOrEmpty) {
-        Bytes from = RowLayout.begin(keyspace, start);
-        Bytes to = RowLayout.end(keyspace, endOrEmpty);
-        return new RangeCursor(new LatestKeys(view.cursor(ColumnFamily.LATEST, from, to)));
-    }
-
-    /**
-     * The keys of a range that were live at a revision, ascending.
-     *
-     * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key after the range; empty for none
-     * @param at at most {@link #revision()}
-     */
-    public RangeCursor rangeAt(int keyspace, Bytes start, Bytes endOrEmpty, long at) {
-        return new RangeCursor(keysAt(keyspace, start, endOrEmpty, at));
+        return rangeAt(keyspace, start, endOrEmpty, revision, Selection.ALL);
     }
 
     /** The keys of a range that were live at a revision, filtered and sorted as selected. */
     public RangeCursor rangeAt(
             int keyspace, Bytes start, Bytes endOrEmpty, long at, Selection selection) {
-        RangeCursor.Keys keys = keysAt(keyspace, start, endOrEmpty, at);
-        if (!selection.filter().equals(Selection.Filter.ALL)) {
-            keys = new FilteredKeys(keys, selection.filter(), selection.isWanted());
-        }
-        if (selection.order().isSorted()) keys = SortedKeys.of(keys, selection);
-        return new RangeCursor(keys);
-    }
-
-    private RangeCursor.Keys keysAt(int keyspace, Bytes start, Bytes endOrEmpty, long at) {
         requireReadable(at);
         KeySpan span = KeySpan.ofRange(keyspace, start, endOrEmpty);
-        return at == revision
-                ? new LatestKeys(view.cursor(ColumnFamily.LATEST, span.from(), span.to()))
-                : new HistoricalKeys(view, span, at);
+        RangeCursor.Keys keys =
+                at == revision
+                        ? new LatestKeys(store.cursor(ColumnFamily.LATEST, span.from(), span.to()))
+                        : new HistoricalKeys(store, span, at);
+        return new RangeCursor(keys, selection);
     }
 
     /**
@@ -144,32 +89,19 @@ public final class KeyValueView implements AutoCloseable {
      */
     public long countAt(KeySpan span, long at, BooleanSupplier isWanted) {
         requireReadable(at);
-        return new KeyCounter(view, revision, compacted, counts, isWanted).count(span, at);
+        return new KeyCounter(store, revision, compactedRevision, counts, isWanted).count(span, at);
     }
 
     /**
-     * The first revision that can be read, and the first whose changes can be served. 0 if history
-     * was never compacted.
-     */
-    public long compactedRevision() {
-        return compacted;
-    }
-
-    /**
-     * A page of the changes up to the view's revision.
+     * Reads a page of changes up to the view's revision for each of several watches, in one scan.
      *
-     * @param from the first change to look at, not before {@link #compactedRevision}
-     * @param bytesMax the limit on the page's size, counted by {@link KeyEvent#bytes}; a page has
-     *     at least one event
+     * @param readers none may begin before {@link #compactedRevision}
+     * @param bytesMax the limit on each page's size, counted by {@link KeyEvent#bytes}; the first
+     *     event may exceed it
      * @param rowsMax how many changes to look at, wanted or not
      */
-    public FeedPage changes(WatchSelector filter, ChangeId from, int bytesMax, int rowsMax) {
-        return changes(List.of(new FeedReader(filter, from)), bytesMax, rowsMax).getFirst();
-    }
-
-    /** Reads a page of changes for each of several watches in one scan, starting at the oldest. */
     public List<FeedPage> changes(List<FeedReader> readers, int bytesMax, int rowsMax) {
-        return new ChangeFeed(view, readers, bytesMax).pages(revision, rowsMax);
+        return new ChangeFeed(store, readers, bytesMax).pages(revision, rowsMax);
     }
 
     /**
@@ -179,20 +111,20 @@ public final class KeyValueView implements AutoCloseable {
      * @param rowsMax the limit on the number of changes
      */
     public PurgePage purgePage(ChangeId from, int rowsMax) {
-        return PurgeScan.page(view, from, compacted, rowsMax);
+        return PurgeScan.page(store, from, compactedRevision, rowsMax);
     }
 
     private void requireReadable(long at) {
         InvariantViolation.require(
-                at >= compacted && at <= revision,
+                at >= compactedRevision && at <= revision,
                 "revision %d is asked of a view of %d to %d",
                 at,
-                compacted,
+                compactedRevision,
                 revision);
     }
 
     @Override
     public void close() {
-        view.close();
+        store.close();
     }
 }

@@ -8,13 +8,7 @@ import io.quorate.core.store.StoreCursor;
 import java.util.Optional;
 
 /** The live keys of a range, from a scan of LATEST (the table of current versions). */
-final class LatestKeys implements RangeCursor.Keys {
-
-    private final StoreCursor latest;
-
-    LatestKeys(StoreCursor latest) {
-        this.latest = latest;
-    }
+record LatestKeys(StoreCursor latest) implements RangeCursor.Keys {
 
     @Override
     public Optional<KeyVersion> next() {

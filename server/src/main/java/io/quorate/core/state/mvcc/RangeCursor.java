@@ -1,35 +1,55 @@
 package io.quorate.core.state.mvcc;
 
 import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Selection;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
-/** A cursor that reads a range of keys page by page. Close it before its view. */
+/**
+ * Reads a range of keys page by page, filtered and sorted as a {@link Selection} asks. Close the
+ * cursor before its view.
+ */
 public final class RangeCursor implements AutoCloseable {
 
-    /** A sequence of keys. */
+    /** The keys of a range, ascending. */
     interface Keys extends AutoCloseable {
 
         /** Returns the next key and moves past it; empty at the end. */
         Optional<KeyVersion> next();
 
-        /** Whether there were too many keys to sort. */
-        default boolean isTooLargeToSort() {
-            return false;
-        }
-
         @Override
         void close();
     }
 
+    /** After this many keys, a filter or a sort checks whether its caller still waits. */
+    private static final int KEYS_PER_CANCEL_CHECK = 4_096;
+
+    /** The memory that a sort needs for a key, beside its bytes and those of its value. */
+    private static final int KEY_OVERHEAD_BYTES = 160;
+
     private final Keys keys;
+    private final Selection selection;
+
+    /** The keys that are left, if the selection needs a sort. */
+    private final Optional<Queue<KeyVersion>> sorted;
+
+    private boolean isTooLargeToSort;
     private Optional<KeyVersion> lookahead;
 
-    RangeCursor(Keys keys) {
+    RangeCursor(Keys keys, Selection selection) {
         this.keys = keys;
-        this.lookahead = keys.next();
+        this.selection = selection;
+        this.sorted =
+                selection.order().isSorted()
+                        ? Optional.of(new ArrayDeque<>(sort()))
+                        : Optional.empty();
+        this.lookahead = nextInOrder();
     }
 
     /**
@@ -46,19 +66,62 @@ public final class RangeCursor implements AutoCloseable {
             bytes += lookahead.get().bytes();
             if (bytes > bytesMax && !page.isEmpty()) break;
             page.add(lookahead.get());
-            lookahead = keys.next();
+            lookahead = nextInOrder();
         }
         return new KeyPage(page, lookahead.isEmpty());
     }
 
     /** Moves past a number of keys, or to the end if there are fewer. */
     public void skip(long count) {
-        for (long left = count; left > 0 && lookahead.isPresent(); left--) lookahead = keys.next();
+        for (long left = count; left > 0 && lookahead.isPresent(); left--)
+            lookahead = nextInOrder();
     }
 
     /** Whether the range was too large to sort. The cursor then returns no keys. */
     public boolean isTooLargeToSort() {
-        return keys.isTooLargeToSort();
+        return isTooLargeToSort;
+    }
+
+    private Optional<KeyVersion> nextInOrder() {
+        return sorted.isPresent() ? sorted.map(Queue::poll) : nextMatching();
+    }
+
+    private Optional<KeyVersion> nextMatching() {
+        for (long seen = 1; ; seen++) {
+            Optional<KeyVersion> next = keys.next();
+            if (next.isEmpty() || selection.filter().holds(next.get().version())) return next;
+            if (isCanceled(seen)) return Optional.empty();
+        }
+    }
+
+    /** Reads and sorts all keys. Keeps one more than the limit, to know whether there are more. */
+    private List<KeyVersion> sort() {
+        long keysMax = Math.max(selection.limit(), selection.limit() + 1);
+        var comparator = selection.order().comparator();
+        var best = new PriorityQueue<>(comparator.reversed());
+        long bytes = 0;
+        long seen = 0;
+        for (var next = nextMatching(); next.isPresent(); next = nextMatching()) {
+            if (isCanceled(++seen)) break;
+            KeyVersion retained = retained(next.get());
+            best.add(retained);
+            bytes += KEY_OVERHEAD_BYTES + retained.bytes();
+            if (best.size() > keysMax) bytes -= KEY_OVERHEAD_BYTES + best.poll().bytes();
+            isTooLargeToSort = bytes > Limits.SORTED_BYTES_MAX;
+            if (isTooLargeToSort) return List.of();
+        }
+        return best.stream().sorted(comparator).toList();
+    }
+
+    private KeyVersion retained(KeyVersion found) {
+        boolean isWhole =
+                selection.retained() == Selection.Retained.WHOLE
+                        || selection.order().by() == Selection.SortBy.VALUE;
+        return isWhole ? found : found.withoutValue();
+    }
+
+    private boolean isCanceled(long seen) {
+        return seen % KEYS_PER_CANCEL_CHECK == 0 && !selection.isWanted().getAsBoolean();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds the version that a key had at a past revision (MVCC). A row of CHANGES (the table of
@@ -39,13 +40,22 @@ public final class VersionChain {
     }
 
     /**
-     * The version that a key had at a revision.
+     * The version that a key had at a revision; empty if the key did not exist then.
      *
-     * @param change the first change of the key after the revision, or any later one with no delete
-     *     in between
+     * @param latest the key's current version, if it has one
+     * @param indexed finds the key's first indexed change after the revision, where the walk begins
      */
-    static Optional<Version> versionAt(StoreView view, ChangeId change, long revision) {
-        ChangeId at = change;
+    static Optional<Version> versionAt(
+            StoreView view,
+            Optional<Bytes> latest,
+            Supplier<Optional<ChangeId>> indexed,
+            long revision) {
+        Optional<ChangeId> last = latest.map(live -> VersionRow.headOf(live).change());
+        if (last.isPresent() && last.get().revision() <= revision)
+            return latest.map(VersionRow::decode);
+        Optional<ChangeId> start = indexed.get().or(() -> last);
+        if (start.isEmpty()) return Optional.empty();
+        ChangeId at = start.get();
         for (int steps = 0; steps <= STRIDE; steps++) {
             Bytes superseded = superseded(view, at);
             if (superseded.isEmpty()) return Optional.empty();
@@ -53,7 +63,7 @@ public final class VersionChain {
             if (madeBy.revision() <= revision) return Optional.of(VersionRow.decode(superseded));
             at = madeBy;
         }
-        throw new InvariantViolation("no way into the history near " + change);
+        throw brokenChain(start.get());
     }
 
     /**
@@ -68,13 +78,14 @@ public final class VersionChain {
         if (latest.isPresent() && last.get().equals(change)) {
             return VersionRow.decode(latest.get());
         }
-        return searchChain(
-                        view,
-                        nextIndexedChange(view, row, change.revision()).or(() -> last),
-                        change)
+        Optional<ChangeId> later = nextIndexedChange(view, row, change.revision()).or(() -> last);
+        return searchChain(view, later, change)
                 .or(() -> supersededInSameEntry(view, row, change))
-                .orElseThrow(
-                        () -> new InvariantViolation("no way into the history near " + change));
+                .orElseThrow(() -> brokenChain(change));
+    }
+
+    private static InvariantViolation brokenChain(ChangeId near) {
+        return new InvariantViolation("no way into the history near " + near);
     }
 
     /** Finds the version that a change made, by walking the chain back from a later change. */

@@ -2,30 +2,19 @@ package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
 
-/**
- * The filter of a watch: which changes it receives, and which parts of them.
- *
- * @param span the keys
- * @param kinds puts, deletes or both
- * @param previous whether events contain the key's previous version
- */
+/** The filter of a watch: which changes it receives, and which parts of them. */
 public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
 
-    /** Kinds of changes. */
+    /** The kinds of changes that a watch receives. */
     public enum Kinds {
-        /** Puts and deletes. */
         ALL,
-        /** Only puts. */
         PUTS,
-        /** Only deletes. */
         DELETES
     }
 
     /** Whether events contain the key's previous version. */
     public enum Previous {
-        /** Events include the previous version. */
         SHOWN,
-        /** Events omit the previous version. */
         LEFT_OUT
     }
 
@@ -36,22 +25,15 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
 
     /** Whether an event matches. */
     public boolean matches(KeyEvent event) {
-        return matchesKind(event.isDelete()) && span.contains(event.row());
+        return matches(event.row(), event.isDelete());
     }
 
-    /**
-     * Whether a change of a key matches. The key is given as its row key in LATEST, the column
-     * family of current versions.
-     */
+    /** Whether a put or delete of a key matches. The key is given in its stored form. */
     boolean matches(Bytes row, boolean isDelete) {
-        return matchesKind(isDelete) && span.contains(row);
-    }
-
-    private boolean matchesKind(boolean isDelete) {
         return switch (kinds) {
-            case ALL -> true;
-            case PUTS -> !isDelete;
-            case DELETES -> isDelete;
+            case ALL -> span.contains(row);
+            case PUTS -> !isDelete && span.contains(row);
+            case DELETES -> isDelete && span.contains(row);
         };
     }
 

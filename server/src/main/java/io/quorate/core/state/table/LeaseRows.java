@@ -52,7 +52,7 @@ public final class LeaseRows {
         long bytes = 0;
         Bytes from = attached(lease, RowLayout.begin(keyspace, Bytes.EMPTY));
         Bytes to = attached(lease, RowLayout.end(keyspace, Bytes.EMPTY));
-        try (StoreCursor rows = view.metaRows(from, to)) {
+        try (StoreCursor rows = view.store().cursor(ColumnFamily.META, from, to)) {
             for (; rows.isValid(); rows.next()) {
                 bytes += rows.key().size();
                 if (bytes > bytesMax) return Optional.empty();

@@ -1,6 +1,5 @@
 package io.quorate.core.state.txn;
 
-import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Compare;
@@ -29,11 +28,8 @@ public record Footprint(List<KeySpan> reads, List<KeySpan> writes, boolean delet
      * A command's footprint in the group that applies it. Keys attached to leases are not included.
      */
     public static Footprint of(Command command) {
-        var keys =
-                new Footprint(
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        command.withoutUser() instanceof Command.DeleteKeyspace);
+        boolean deletesKeyspace = command.withoutUser() instanceof Command.DeleteKeyspace;
+        var keys = new Footprint(new ArrayList<>(), new ArrayList<>(), deletesKeyspace);
         keys.addCommand(command);
         return keys;
     }
@@ -48,8 +44,7 @@ public record Footprint(List<KeySpan> reads, List<KeySpan> writes, boolean delet
             case Command.MultiTxn txn -> addOperation(txn.parts().getFirst().txn());
             case Command.Prepare prepare -> addOperation(prepare.part().txn());
             case Command.BulkDelete(Keys.Range range) -> add(writes, range);
-            case Command.DeleteKeyspace(int keyspace) ->
-                    writes.add(KeySpan.ofRange(keyspace, Bytes.EMPTY, Bytes.EMPTY));
+            case Command.DeleteKeyspace(int keyspace) -> writes.add(KeySpan.ofKeyspace(keyspace));
             case Command.Once once -> addCommand(CommandCodec.decodeWrite(once.change()));
             case Command.By by -> addCommand(by.command());
             case Command _ -> {}

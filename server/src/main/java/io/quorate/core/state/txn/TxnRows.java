@@ -55,13 +55,11 @@ public final class TxnRows {
     }
 
     static Bytes key(int kind, TxnId id) {
-        RowWriter to = head(kind);
-        TxnCodec.write(to, id);
-        return to.done();
+        return TxnCodec.write(head(kind), id).done();
     }
 
     static Bytes decisionKey(TxnId id) {
-        return new RowWriter(24).raw(key(TRANSACTION, id)).unsignedByte('d').done();
+        return TxnCodec.write(head(TRANSACTION), id).unsignedByte('d').done();
     }
 
     static Bytes row(Consumer<RowWriter> content) {

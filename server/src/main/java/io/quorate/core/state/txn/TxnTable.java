@@ -18,7 +18,6 @@ import io.quorate.core.state.row.StateTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Store;
-import io.quorate.core.store.StoreBatch;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -37,7 +36,7 @@ import java.util.function.Predicate;
  * reservations are derived from the group's prepared parts (its shares of those transactions).
  * Between batches the table shows the applied state.
  */
-public final class TxnTable implements StateTable {
+public final class TxnTable {
 
     /**
      * How many transaction numbers are skipped after a recovery that may have lost the end of the
@@ -87,6 +86,11 @@ public final class TxnTable implements StateTable {
             case TxnRows.CHECKSUM -> checksums.put(new GroupId(name.intVarint()), from.fixedLong());
             default -> throw name.malformed("is of the unknown kind " + kind);
         }
+    }
+
+    /** The table's rows, which the state machine writes and commits with each batch. */
+    public StateTable rows() {
+        return rows;
     }
 
     /** Whether this group has ever taken part in a transaction across groups. */
@@ -175,13 +179,9 @@ public final class TxnTable implements StateTable {
             Optional<Command.Once> numbered) {
         setLastNumber(lastNumber + 1);
         var id = new TxnId(txn.parts().getFirst().group(), lastNumber);
-        Bytes row =
-                TxnRows.transaction(
-                        txn,
-                        caller,
-                        rightsVersion,
-                        numbered.map(Command.Once::client).orElse(0L),
-                        numbered.map(Command.Once::sequence).orElse(0L));
+        long client = numbered.map(Command.Once::client).orElse(0L);
+        long sequence = numbered.map(Command.Once::sequence).orElse(0L);
+        Bytes row = TxnRows.transaction(txn, caller, rightsVersion, client, sequence);
         rows.put(TxnRows.key(TxnRows.TRANSACTION, id), row);
         rows.put(coordinated, id.number(), TxnRows.transaction(id, row));
         return id;
@@ -209,18 +209,10 @@ public final class TxnTable implements StateTable {
             decide(txn, new Decision.Abort(new Outcome.Refused(timedOut)));
             drop(txn.id());
         }
-        new TreeMap<>(parts)
-                .forEach(
-                        (id, part) -> {
-                            if (part instanceof PartState.Prepared its)
-                                vote(
-                                        id,
-                                        new PartState.Prepared(
-                                                its.part(),
-                                                List.of(),
-                                                its.reserved(),
-                                                its.resultBytes()));
-                        });
+        for (TxnId id : List.copyOf(parts.keySet())) {
+            if (parts.get(id) instanceof PartState.Prepared(var part, _, var usage, int bytes))
+                vote(id, new PartState.Prepared(part, List.of(), usage, bytes));
+        }
         for (GroupId other : List.copyOf(checksums.keySet())) {
             rows.delete(TxnRows.key(TxnRows.CHECKSUM, other));
             rows.remove(checksums, other);
@@ -313,17 +305,18 @@ public final class TxnTable implements StateTable {
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {
         SortedSet<GroupId> torn = new TreeSet<>();
-        checksums.forEach(
-                (group, its) ->
-                        its.forEach(
-                                (other, sum) -> {
-                                    SortedMap<GroupId, Long> ofOther = checksums.get(other);
-                                    if (ofOther == null) {
-                                        if (!hasEnded.test(other)) torn.add(group);
-                                    } else if (!sum.equals(ofOther.get(group))) {
-                                        torn.addAll(List.of(group, other));
-                                    }
-                                }));
+        for (GroupId group : checksums.keySet()) {
+            for (GroupId other : checksums.get(group).keySet()) {
+                if (!checksums.containsKey(other)) {
+                    if (!hasEnded.test(other)) torn.add(group);
+                } else if (!checksums
+                        .get(group)
+                        .get(other)
+                        .equals(checksums.get(other).get(group))) {
+                    torn.addAll(List.of(group, other));
+                }
+            }
+        }
         return torn;
     }
 
@@ -344,11 +337,10 @@ public final class TxnTable implements StateTable {
     /** Removes this group's share of a transaction, with its locks if it has any. */
     public void drop(TxnId id) {
         rows.delete(TxnRows.key(TxnRows.PART, id));
-        part(id).ifPresent(
-                        part -> {
-                            forget(id);
-                            rows.onUndo(() -> hold(id, part));
-                        });
+        PartState part = parts.get(id);
+        if (part == null) return;
+        forget(id);
+        rows.onUndo(() -> hold(id, part));
     }
 
     /**
@@ -380,20 +372,5 @@ public final class TxnTable implements StateTable {
     private void reserve(int keyspace, Usage more) {
         reserved.merge(keyspace, more, Usage::plus);
         reserved.remove(keyspace, Usage.NONE);
-    }
-
-    @Override
-    public void begin() {
-        rows.begin();
-    }
-
-    @Override
-    public void write(StoreBatch batch) {
-        rows.write(batch);
-    }
-
-    @Override
-    public void commit() {
-        rows.commit();
     }
 }

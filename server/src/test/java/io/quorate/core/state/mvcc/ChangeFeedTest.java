@@ -67,12 +67,12 @@ class ChangeFeedTest {
         var machine = watched(1 << 20);
         apply(machine, put("a", 1_000), put("b", 10), put("c", 10), put("d", 1_000));
         try (KeyValueView view = machine.view()) {
-            FeedPage first = view.changes(everything(), ChangeId.first(1), 300, 100);
+            FeedPage first = Feeds.page(view, everything(), ChangeId.first(1), 300, 100);
             assertEquals(made.subList(0, 1), first.events());
-            FeedPage second = view.changes(everything(), first.next(), 300, 100);
+            FeedPage second = Feeds.page(view, everything(), first.next(), 300, 100);
             assertEquals(made.subList(1, 3), second.events());
             assertEquals(ChangeId.first(4), second.next());
-            FeedPage last = view.changes(everything(), second.next(), 300, 100);
+            FeedPage last = Feeds.page(view, everything(), second.next(), 300, 100);
             assertEquals(new FeedPage(made.subList(3, 4), ChangeId.first(5)), last);
         }
     }
@@ -83,9 +83,9 @@ class ChangeFeedTest {
         apply(machine, put("a", 1), put("b", 1), put("c", 1), put("d", 1));
         var onlyD = WatchSelector.allOf(KeySpan.ofKey(KEYSPACE, Bytes.utf8("d")));
         try (KeyValueView view = machine.view()) {
-            FeedPage none = view.changes(onlyD, ChangeId.first(1), 1_000, 3);
+            FeedPage none = Feeds.page(view, onlyD, ChangeId.first(1), 1_000, 3);
             assertEquals(new FeedPage(List.of(), ChangeId.first(4)), none);
-            assertEquals(1, view.changes(onlyD, none.next(), 1_000, 3).events().size());
+            assertEquals(1, Feeds.page(view, onlyD, none.next(), 1_000, 3).events().size());
         }
     }
 
@@ -96,7 +96,7 @@ class ChangeFeedTest {
         for (int i = 0; i < 8; i++) apply(machine, put("a", 1 << 20));
         var onlyD = WatchSelector.allOf(KeySpan.ofKey(KEYSPACE, Bytes.utf8("d")));
         try (KeyValueView view = machine.view()) {
-            FeedPage none = view.changes(onlyD, ChangeId.first(1), 1_000, 100);
+            FeedPage none = Feeds.page(view, onlyD, ChangeId.first(1), 1_000, 100);
             assertEquals(new FeedPage(List.of(), ChangeId.first(6)), none);
         }
     }
@@ -161,7 +161,7 @@ class ChangeFeedTest {
         made.addAll(events);
         try (KeyValueView view = machine.view()) {
             int all = Integer.MAX_VALUE;
-            FeedPage page = view.changes(everything(), ChangeId.first(before + 1), all, all);
+            FeedPage page = Feeds.page(view, everything(), ChangeId.first(before + 1), all, all);
             assertEquals(page.events(), events);
         }
     }
@@ -293,7 +293,7 @@ class ChangeFeedTest {
         ChangeId next = ChangeId.first(from);
         while (next.revision() <= view.revision()) {
             int rowsMax = 1 + random.nextInt(20);
-            FeedPage page = view.changes(selector, next, random.nextInt(2_000), rowsMax);
+            FeedPage page = Feeds.page(view, selector, next, random.nextInt(2_000), rowsMax);
             assertTrue(page.next().compareTo(next) > 0);
             read.addAll(page.events());
             next = page.next();

@@ -50,7 +50,7 @@ class FeedCostTest {
                         0,
                         machine.digest(),
                         new RangeCounts())) {
-            FeedPage page = view.changes(all, ChangeId.first(1), 1 << 20, 1 << 20);
+            FeedPage page = Feeds.page(view, all, ChangeId.first(1), 1 << 20, 1 << 20);
             assertEquals(2 * PUTS, page.events().size());
         }
         assertEquals(2 * PUTS, steps);

@@ -10,6 +10,7 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.row.ChangeId;
@@ -72,7 +73,8 @@ class KeyCounterTest {
     }
 
     private static void assertCounts(KeyValueView view, int from, int to, long at) {
-        try (RangeCursor keys = view.rangeAt(Keyspaces.DEFAULT, key(from), key(to), at)) {
+        try (RangeCursor keys =
+                view.rangeAt(Keyspaces.DEFAULT, key(from), key(to), at, Selection.ALL)) {
             assertEquals(
                     keys.next(Long.MAX_VALUE, Integer.MAX_VALUE).versions().size(),
                     view.countAt(span(from, to), at, () -> true));

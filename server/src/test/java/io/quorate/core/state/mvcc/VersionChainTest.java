@@ -9,6 +9,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueModel;
@@ -76,7 +77,8 @@ class VersionChainTest {
                     assertEquals(model.getAt(place, at), view.getAt(1, key(i), at));
                 }
                 List<KeyVersion> range;
-                try (RangeCursor cursor = view.rangeAt(1, Bytes.EMPTY, Bytes.EMPTY, at)) {
+                try (RangeCursor cursor =
+                        view.rangeAt(1, Bytes.EMPTY, Bytes.EMPTY, at, Selection.ALL)) {
                     range = cursor.next(Long.MAX_VALUE, Integer.MAX_VALUE).versions();
                 }
                 assertEquals(model.rangeAt(1, Bytes.EMPTY, Bytes.EMPTY, at), range);

@@ -15,6 +15,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.Feeds;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -207,7 +208,8 @@ class CompactionTableTest {
                         WatchSelector.Previous.SHOWN);
         try (KeyValueView view = machine.view()) {
             int all = Integer.MAX_VALUE;
-            List<KeyEvent> events = view.changes(selector, ChangeId.first(21), all, all).events();
+            List<KeyEvent> events =
+                    Feeds.page(view, selector, ChangeId.first(21), all, all).events();
             assertEquals(21, events.size());
             assertTrue(events.getFirst().version().isEmpty());
             assertEquals(20, events.getFirst().previous().orElseThrow().modRevision());
