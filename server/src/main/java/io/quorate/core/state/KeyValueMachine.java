@@ -263,11 +263,6 @@ public final class KeyValueMachine {
         return idBase == 0;
     }
 
-    /** The leases that have not ended, ascending. */
-    public List<Long> leases() {
-        return leases(Owner.ANYONE);
-    }
-
     /** The live leases that an owner can see, ascending. */
     public List<Long> leases(Owner owner) {
         return leases.all(owner);
@@ -484,31 +479,28 @@ public final class KeyValueMachine {
 
     private Outcome outcome(
             long index, Command command, ApplyRules rules, Owner owner, Caller caller) {
+        long now = time.now();
+        long newId = idBase + idsSkipped + index;
         return switch (command) {
             case Command.MultiTxn txn -> begin(txn, caller, Optional.empty());
             case Command.Write write -> write(write, index, rules, owner);
             case Command.TxnStep step -> twoPhaseCommit.apply(step, batch);
             case Command.BulkDelete _ ->
                     deletion.map(its -> its.finish(batch)).orElse(CommandExecutor.KEY_LOCKED);
-            case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner, caller);
+            case Command.Once once -> applyOnce(once, index, rules, owner, caller);
             case Command.RegisterClient register ->
-                    clients.register(
-                            register, idBase + idsSkipped + index, time.now(), rules, owner);
-            case Command.KeepAliveClient keep ->
-                    clients.keepAlive(keep.client(), time.now(), owner);
-            case Command.UnregisterClient purge -> clients.unregister(purge.client(), owner);
-            case Command.GrantLease grant ->
-                    leases.grant(grant, idBase + idsSkipped + index, time.now(), rules, owner);
-            case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), time.now(), owner);
-            case Command.LeaseTimeToLive query ->
-                    leases.timeToLive(query.lease(), time.now(), owner);
+                    clients.register(register, newId, now, rules, owner);
+            case Command.KeepAliveClient keep -> clients.keepAlive(keep.client(), now, owner);
+            case Command.UnregisterClient leave -> clients.unregister(leave.client(), owner);
+            case Command.GrantLease grant -> leases.grant(grant, newId, now, rules, owner);
+            case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), now, owner);
+            case Command.LeaseTimeToLive query -> leases.timeToLive(query.lease(), now, owner);
             case Command.RevokeLease revoke ->
                     leases.isLive(revoke.lease(), owner)
                             ? executor.endLease(revoke.lease(), rules, batch)
                             : LeaseTable.unknown(revoke.lease());
             case Command.Compact compact -> history.compact(compact, pending.revision());
-            case Command.CompactOlder older ->
-                    history.compact(older, time.now(), pending.revision());
+            case Command.CompactOlder older -> history.compact(older, now, pending.revision());
             case Command.SkipRevisions(long revision) -> skipTo(revision);
             case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.KeepState keep -> comparison.keep(keep, batch);
@@ -517,9 +509,10 @@ public final class KeyValueMachine {
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);
             case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
             case Command.AlterRing alter -> directory.alter(alter, pending::advance);
-            case Command.ChangeRing change -> directory.change(change, members.now());
-            case Command.SetZones set -> directory.set(set);
-            case Command.SetSites set -> directory.set(set);
+            case Command.ChangeRing change ->
+                    directory.update(it -> it.after(change, members.now()));
+            case Command.SetZones set -> directory.update(it -> it.withZones(set.zones()));
+            case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
             case Command.DeleteKeyspace delete ->
                     txns.blocks(delete)
                             ? CommandExecutor.KEY_LOCKED
@@ -578,20 +571,17 @@ public final class KeyValueMachine {
      * retry it with the same sequence number.
      */
     private Outcome applyOnce(
-            Command.Once applyOnce, long index, ApplyRules rules, Owner owner, Caller caller) {
-        return switch (clients.deduplicate(applyOnce, time.now(), owner)) {
-            case ClientTable.Verdict.Respond(Outcome outcome) -> outcome;
-            case ClientTable.Verdict.Execute _ -> {
-                Command.Write write = CommandCodec.decodeWrite(applyOnce.change());
-                Outcome outcome =
-                        write instanceof Command.MultiTxn txn
-                                ? begin(txn, caller, Optional.of(applyOnce))
-                                : write(write, index, rules, owner);
-                if (!outcome.equals(CommandExecutor.KEY_LOCKED))
-                    clients.recordOutcome(applyOnce, outcome, owner);
-                yield outcome;
-            }
-        };
+            Command.Once once, long index, ApplyRules rules, Owner owner, Caller caller) {
+        Optional<Outcome> response = clients.deduplicate(once, time.now(), owner);
+        if (response.isPresent()) return response.get();
+        Command.Write write = CommandCodec.decodeWrite(once.change());
+        Outcome outcome =
+                write instanceof Command.MultiTxn txn
+                        ? begin(txn, caller, Optional.of(once))
+                        : write(write, index, rules, owner);
+        if (!outcome.equals(CommandExecutor.KEY_LOCKED))
+            clients.recordOutcome(once, outcome, owner);
+        return outcome;
     }
 
     /** Like {@link KeyValueView#compactedRevision}, for the current state. */
@@ -670,7 +660,7 @@ public final class KeyValueMachine {
         public void dropped(Bytes row, VersionRow live) {
             digest.changed(row, Optional.of(live), Optional.empty());
             leases.moved(row, live.readHead().lease(), 0);
-            keyspaces.removed(row, live);
+            keyspaces.removed(RowLayout.keyspace(row), KeyspaceTable.size(row, live));
         }
     }
 }

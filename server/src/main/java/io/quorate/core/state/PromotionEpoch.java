@@ -52,10 +52,10 @@ record PromotionEpoch(
         }
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
-        directory.beginEpoch(members, epoch);
+        directory.update(it -> it.inNextEpoch(members, epoch));
         // Replace lost rings only after a site promotion. After recovery from a lost majority, the
         // operator must do that.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
-            directory.replaceLostRings(members);
+            directory.update(it -> it.withoutLostRings(members));
     }
 }

@@ -142,8 +142,7 @@ public final class RowReader {
 
     /** The next list of at most one element. */
     public <T> Optional<T> optional(Supplier<T> element) {
-        List<T> one = list(1, element);
-        return one.isEmpty() ? Optional.empty() : Optional.of(one.getFirst());
+        return list(1, element).stream().findFirst();
     }
 
     /** All bytes that are left, sharing the row's array. */

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
@@ -156,7 +157,8 @@ class LockQueueTest {
     }
 
     private long enter(LockQueue queue, long lease, Optional<Bytes> value) {
-        if (!machine.leases().contains(lease)) apply(new Command.GrantLease(lease, 1L << 40));
+        if (!machine.leases(Owner.ANYONE).contains(lease))
+            apply(new Command.GrantLease(lease, 1L << 40));
         return LockCommands.enqueued(apply(LockCommands.enqueue(queue, lease, value))).orElse(0);
     }
 

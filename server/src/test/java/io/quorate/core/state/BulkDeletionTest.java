@@ -9,6 +9,7 @@ import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.AccountEditor;
 import io.quorate.core.access.Caller;
+import io.quorate.core.access.Owner;
 import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -172,7 +173,7 @@ class BulkDeletionTest {
                 bulk.apply(before, new Command.BulkDelete(range), after));
         assertEquals(ordinary.rows(), bulk.rows());
         assertEquals(ordinary.reads(), bulk.reads());
-        assertEquals(ordinary.state.leases(), bulk.state.leases());
+        assertEquals(ordinary.state.leases(Owner.ANYONE), bulk.state.leases(Owner.ANYONE));
     }
 
     @Test

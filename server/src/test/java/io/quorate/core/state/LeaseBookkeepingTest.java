@@ -3,6 +3,7 @@ package io.quorate.core.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Limits;
@@ -53,7 +54,7 @@ class LeaseBookkeepingTest {
                         new Command.Clock(TTL),
                         new Command.GrantLease(1, TTL),
                         new Command.GrantLease(2, TTL)));
-        assertEquals(Limits.LEASES_MAX, machine.leases().size());
+        assertEquals(Limits.LEASES_MAX, machine.leases(Owner.ANYONE).size());
     }
 
     @Test

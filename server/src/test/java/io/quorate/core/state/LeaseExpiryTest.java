@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
@@ -45,13 +46,13 @@ class LeaseExpiryTest {
         int keys = Limits.EXPIRED_KEYS_MAX;
         apply(IntStream.range(0, keys).mapToObj(i -> put("k" + i, TTL)).toList());
         apply(new Command.ExpireLeases(TTL - 1));
-        assertEquals(keys, machine.leases().size());
+        assertEquals(keys, machine.leases(Owner.ANYONE).size());
         long revision = machine.revision();
         apply(new Command.ExpireLeases(TTL));
-        assertEquals(keys / 2, machine.leases().size());
+        assertEquals(keys / 2, machine.leases(Owner.ANYONE).size());
         assertEquals(revision + 1, machine.revision());
         apply(new Command.ExpireLeases(TTL));
-        assertEquals(List.of(), machine.leases());
+        assertEquals(List.of(), machine.leases(Owner.ANYONE));
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
         assertTrue(machine.get(1, Bytes.utf8("k0")).isEmpty());
     }
@@ -68,7 +69,7 @@ class LeaseExpiryTest {
             if (under == store) machine.switchStore(store);
             metered.reads.allow(0, 0);
             apply(new Command.ExpireLeases(3 * TTL));
-            assertEquals(List.of(), machine.leases());
+            assertEquals(List.of(), machine.leases(Owner.ANYONE));
             digests.add(machine.digest());
         }
         assertEquals(digests.getFirst(), digests.getLast());
@@ -100,7 +101,7 @@ class LeaseExpiryTest {
         apply(new Command.GrantLease(LOCK, 2 * TTL), under("lock", LOCK));
         apply(new Command.ExpireLeases(3 * TTL));
         assertTrue(machine.get(1, Bytes.utf8("lock")).isEmpty());
-        assertEquals(1 + Limits.EXPIRED_KEYS_MAX / 2, machine.leases().size());
+        assertEquals(1 + Limits.EXPIRED_KEYS_MAX / 2, machine.leases(Owner.ANYONE).size());
     }
 
     /** The budget of an entry ends in the middle of a lease, or the first one alone exceeds it. */
@@ -114,7 +115,7 @@ class LeaseExpiryTest {
         }
         apply(commands);
         apply(new Command.ExpireLeases(TTL));
-        assertEquals(1, machine.leases().size());
+        assertEquals(1, machine.leases(Owner.ANYONE).size());
         for (int lease = 1; lease <= leases; lease++) {
             for (int key = 0; key < keys; key++) {
                 assertEquals(
@@ -157,7 +158,7 @@ class LeaseExpiryTest {
         var swap = List.<Operation>of(put("b", TTL), new Command.Delete(1, Bytes.utf8("a")));
         applyByNewRules(new Command.Txn(List.of(), swap, List.of()));
         assertTrue(machine.get(1, Bytes.utf8("b")).isPresent());
-        assertEquals(Limits.LEASES_MAX, machine.leases().size());
+        assertEquals(Limits.LEASES_MAX, machine.leases(Owner.ANYONE).size());
     }
 
     /** Somebody chose the index of an entry to come; before, that entry was refused. */
@@ -169,7 +170,7 @@ class LeaseExpiryTest {
                 apply(new Command.GrantLease(0, TTL)));
         apply(new Command.GrantLease(5, TTL));
         var drawn = (Outcome.Leased) applyByNewRules(new Command.GrantLease(0, TTL));
-        assertEquals(4, machine.leases().size());
+        assertEquals(4, machine.leases(Owner.ANYONE).size());
         assertTrue(drawn.lease() > 0 && drawn.lease() < LeaseTable.TTL_LEASE_ID_MIN);
         var next = (Outcome.Leased) applyByNewRules(new Command.GrantLease(0, TTL));
         assertEquals(6, next.lease());

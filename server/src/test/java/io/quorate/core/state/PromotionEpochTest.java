@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Owner;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Command;
@@ -91,9 +92,9 @@ class PromotionEpochTest {
         promote(first, 1);
 
         first.apply(new Command.ExpireLeases(2 * TTL - 2));
-        assertEquals(1, first.state.leases().size());
+        assertEquals(1, first.state.leases(Owner.ANYONE).size());
         first.apply(new Command.ExpireLeases(2 * TTL));
-        assertEquals(0, first.state.leases().size());
+        assertEquals(0, first.state.leases(Owner.ANYONE).size());
     }
 
     @Test

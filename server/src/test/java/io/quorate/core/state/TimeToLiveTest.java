@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Fence;
@@ -61,7 +62,7 @@ class TimeToLiveTest {
         apply(new Command.Clock(old), new Command.GrantLease(7, Limits.LEASE_TTL_NANOS_MAX));
         apply(new Command.KeepAliveLease(7), new Command.Clock(old + TTL));
         machine = new KeyValueMachine(store);
-        assertEquals(List.of(7L), machine.leases());
+        assertEquals(List.of(7L), machine.leases(Owner.ANYONE));
         assertEquals(OptionalLong.of(Long.MAX_VALUE), machine.nextDeadline());
     }
 
@@ -70,7 +71,7 @@ class TimeToLiveTest {
         apply(put("a", TTL), put("b", TTL), put("c", TTL));
         apply(new Command.Clock(TTL / 2));
         apply(put("a", TTL), put("b", 0), new Command.Delete(1, Bytes.utf8("c")), put("c", 0));
-        assertEquals(1, machine.leases().size());
+        assertEquals(1, machine.leases(Owner.ANYONE).size());
         apply(new Command.Clock(TTL));
         assertEquals(List.of("a", "b", "c"), keys());
         apply(new Command.Clock(3 * TTL / 2));
@@ -81,7 +82,7 @@ class TimeToLiveTest {
     @Test
     void withinABatchToo() {
         apply(put("a", TTL), put("a", TTL), put("a", 0), put("b", TTL), put("b", 3 * TTL));
-        assertEquals(1, machine.leases().size());
+        assertEquals(1, machine.leases(Owner.ANYONE).size());
         apply(new Command.Clock(2 * TTL));
         assertEquals(List.of("a", "b"), keys());
         apply(new Command.Delete(1, Bytes.utf8("b")));
@@ -94,7 +95,7 @@ class TimeToLiveTest {
         apply(
                 new Command.Txn(
                         List.of(), List.of(put("a", TTL), put("b", 2 * TTL), nested), List.of()));
-        assertEquals(3, machine.leases().size());
+        assertEquals(3, machine.leases(Owner.ANYONE).size());
         apply(new Command.Clock(TTL));
         assertEquals(List.of("b", "c"), keys());
         apply(new Command.Clock(2 * TTL));
@@ -194,7 +195,7 @@ class TimeToLiveTest {
         assertTrue(store.write(loss));
         machine.switchStore(store); // As after a start, no cache knows the key.
         apply(new Command.Clock(TTL));
-        assertEquals(List.of(), machine.leases());
+        assertEquals(List.of(), machine.leases(Owner.ANYONE));
         assertEquals(List.of("a"), keys());
     }
 
@@ -203,7 +204,7 @@ class TimeToLiveTest {
     }
 
     private void assertLeftNothing() {
-        assertEquals(List.of(), machine.leases());
+        assertEquals(List.of(), machine.leases(Owner.ANYONE));
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
         try (StoreView view = store.view();
                 StoreCursor rows =

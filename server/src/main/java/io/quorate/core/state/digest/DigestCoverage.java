@@ -9,7 +9,7 @@ import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
-import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
  * Defines which rows the digest (state hash) covers. It covers all of LATEST, the table of current
@@ -26,15 +26,10 @@ public final class DigestCoverage {
 
     private static final String META_LETTERS = "mtecolksvgux";
 
-    private static final Bytes AFTER_ALL = afterAll();
+    /** A key that sorts after every row. */
+    private static final Bytes AFTER_ALL = Bytes.wrap(HexFormat.of().parseHex("ff".repeat(64)));
 
     private DigestCoverage() {}
-
-    private static Bytes afterAll() {
-        byte[] high = new byte[64];
-        Arrays.fill(high, (byte) 0xFF);
-        return Bytes.wrap(high);
-    }
 
     /** Whether the digest covers a row of META. */
     static boolean covers(Bytes metaKey) {
@@ -62,10 +57,8 @@ public final class DigestCoverage {
         }
         StoreBatch batch = store.batch();
         batch.put(ColumnFamily.META, KEY, digest.encode());
-        batch.put(
-                ColumnFamily.META,
-                RowLayout.FORMAT_KEY,
-                RowLayout.varint(RowLayout.FORMAT_OF_VERSION_1));
+        Bytes format = RowLayout.varint(RowLayout.FORMAT_OF_VERSION_1);
+        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, format);
         return store.write(batch);
     }
 }

@@ -6,9 +6,6 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
-import java.util.ArrayDeque;
-import java.util.List;
-
 /**
  * Computes the digest of a store's content from its rows, step by step, to detect corruption. Any
  * thread may use it, but only one at a time.
@@ -17,8 +14,7 @@ public final class DigestScan implements AutoCloseable {
 
     private final StoreView view;
     private final RowHash hash = new RowHash();
-    private final ArrayDeque<ColumnFamily> left =
-            new ArrayDeque<>(List.of(ColumnFamily.LATEST, ColumnFamily.META));
+    private ColumnFamily family = ColumnFamily.LATEST;
     private StoreCursor rows;
     private Digest digest = Digest.NOTHING;
     private long bytes;
@@ -26,7 +22,7 @@ public final class DigestScan implements AutoCloseable {
     /** Creates a scan of a view. Closing the scan closes the view. */
     public DigestScan(StoreView view) {
         this.view = view;
-        this.rows = DigestCoverage.rows(view, left.peek());
+        this.rows = DigestCoverage.rows(view, family);
     }
 
     /**
@@ -46,10 +42,10 @@ public final class DigestScan implements AutoCloseable {
     }
 
     private boolean nextFamily() {
-        if (left.size() == 1) return false;
-        left.poll();
+        if (family == ColumnFamily.META) return false;
+        family = ColumnFamily.META;
         rows.close();
-        rows = DigestCoverage.rows(view, left.peek());
+        rows = DigestCoverage.rows(view, family);
         return true;
     }
 
@@ -57,8 +53,8 @@ public final class DigestScan implements AutoCloseable {
         Bytes key = rows.key();
         Bytes value = rows.value();
         bytes += key.size() + value.size();
-        if (left.peek() == ColumnFamily.META && !DigestCoverage.covers(key)) return;
-        digest = digest.plus(hash.of(left.peek(), key, value, Bytes.EMPTY));
+        if (family == ColumnFamily.META && !DigestCoverage.covers(key)) return;
+        digest = digest.plus(hash.of(family, key, value, Bytes.EMPTY));
     }
 
     /** The digest of the rows that were read so far. */

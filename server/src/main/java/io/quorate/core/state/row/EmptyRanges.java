@@ -75,17 +75,15 @@ public final class EmptyRanges {
 
     /** Records that a row was written, and splits the empty range that contains it. */
     public void markFilled(Bytes row) {
-        var spansToScan = ranges.floorEntry(row);
-        if (spansToScan == null || spansToScan.getValue().end().compareTo(row) <= 0) return;
-        ranges.remove(spansToScan.getKey());
-        long half = spansToScan.getValue().removed() / 2;
+        var range = ranges.floorEntry(row);
+        if (range == null || range.getValue().end().compareTo(row) <= 0) return;
+        ranges.remove(range.getKey());
+        long half = range.getValue().removed() / 2;
         if (half < REMOVED_MIN) return;
-        if (!spansToScan.getKey().equals(row))
-            ranges.put(spansToScan.getKey(), new EmptyRange(row, half));
+        if (!range.getKey().equals(row)) ranges.put(range.getKey(), new EmptyRange(row, half));
         Bytes successor = row.successor();
-        if (successor.compareTo(spansToScan.getValue().end()) < 0) {
-            ranges.put(successor, new EmptyRange(spansToScan.getValue().end(), half));
-        }
+        Bytes end = range.getValue().end();
+        if (successor.compareTo(end) < 0) ranges.put(successor, new EmptyRange(end, half));
     }
 
     public boolean isEmpty() {

@@ -49,16 +49,6 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
      */
     private static final int EXPIRED_BYTES_MAX = 4 << 20;
 
-    /** What to do with a client's change. */
-    public sealed interface Verdict {
-
-        /** The change is new. Apply it, and report the outcome to {@link #recordOutcome}. */
-        record Execute() implements Verdict {}
-
-        /** Do not apply the change. Respond with this outcome. */
-        record Respond(Outcome outcome) implements Verdict {}
-    }
-
     private final DeadlineQueue due = new DeadlineQueue();
 
     private final Map<Bytes, Optional<Bytes>> outcomes = new LinkedHashMap<>();
@@ -125,10 +115,12 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     /**
-     * Decides whether a client's change is new, a duplicate or invalid. In any case this renews the
-     * client's time to live.
+     * Checks whether a client's write is new, and renews the client's time to live.
+     *
+     * @return the response to a duplicate or invalid write. Empty for a new one, which the caller
+     *     applies and passes to {@link #recordOutcome}
      */
-    public Verdict deduplicate(Command.Once once, long now, Owner owner) {
+    public Optional<Outcome> deduplicate(Command.Once once, long now, Owner owner) {
         Optional<RegisteredClient> found = find(once.client(), owner);
         if (found.isEmpty()) return refused(new Rejection.UnknownClient(once.client()));
         RegisteredClient client = found.get().renewed(now);
@@ -145,7 +137,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
         long lowest = Math.max(client.lowest(), once.lowestUnanswered());
         return sequence - lowest >= Limits.UNANSWERED_MAX
                 ? refused(new Rejection.TooManyUnacknowledged(Limits.UNANSWERED_MAX))
-                : new Verdict.Execute();
+                : Optional.empty();
     }
 
     /** The cached outcome of this exact change, if it ran before. Has no side effects. */
@@ -157,20 +149,20 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
                 .map(cached -> OutcomeCodec.decode(cached.outcome()));
     }
 
-    private static Verdict refused(Rejection objection) {
-        return new Verdict.Respond(new Outcome.Refused(objection));
+    private static Optional<Outcome> refused(Rejection why) {
+        return Optional.of(new Outcome.Refused(why));
     }
 
     /**
      * Responds to a duplicate. Also checks the user, because a client registered before
      * authentication is shared by all users, and a fingerprint can be forged.
      */
-    private static Verdict cachedResponse(
+    private static Optional<Outcome> cachedResponse(
             Command.Once once, CachedOutcome cachedOutcome, Owner owner) {
         if (!owner.sees(cachedOutcome.user()))
             return refused(new Rejection.UnknownClient(once.client()));
         return cachedOutcome.fingerprint() == fingerprint(once.change())
-                ? new Verdict.Respond(OutcomeCodec.decode(cachedOutcome.outcome()))
+                ? Optional.of(OutcomeCodec.decode(cachedOutcome.outcome()))
                 : refused(new Rejection.SequenceReused(once.sequence()));
     }
 
@@ -256,7 +248,6 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     private int remove(long id, RegisteredClient client) {
         int removedOutcomes = removeOutcomes(id, client, Long.MAX_VALUE);
         change(id, Optional.empty());
-
         return removedOutcomes;
     }
 

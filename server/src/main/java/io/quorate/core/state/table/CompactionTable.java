@@ -64,14 +64,9 @@ public final class CompactionTable implements StateTable {
      */
     public RevisionTimeMarks marks(long revision) {
         boolean hasUnmarkedRevision = revision > markedRevision(marks, floor);
-        if (marks.isEmpty()) {
-            return new RevisionTimeMarks(
-                    hasUnmarkedRevision, OptionalLong.empty(), OptionalLong.empty());
-        }
-        return new RevisionTimeMarks(
-                hasUnmarkedRevision,
-                OptionalLong.of(marks.firstKey()),
-                OptionalLong.of(marks.lastKey()));
+        var oldest = marks.isEmpty() ? OptionalLong.empty() : OptionalLong.of(marks.firstKey());
+        var newest = marks.isEmpty() ? OptionalLong.empty() : OptionalLong.of(marks.lastKey());
+        return new RevisionTimeMarks(hasUnmarkedRevision, oldest, newest);
     }
 
     private static long markedRevision(NavigableMap<Long, Long> marks, long floor) {
@@ -81,14 +76,11 @@ public final class CompactionTable implements StateTable {
     /** Compacts the history before a revision. */
     public Outcome compact(Command.Compact compact, long newest) {
         long to = compact.revision();
-        if (to > newest) return refused(new Rejection.FutureRevision(to, newest));
-        if (to <= pendingFloor) return refused(new Rejection.Compacted(to, pendingFloor));
+        if (to > newest) return new Outcome.Refused(new Rejection.FutureRevision(to, newest));
+        if (to <= pendingFloor)
+            return new Outcome.Refused(new Rejection.Compacted(to, pendingFloor));
         pendingFloor = to;
         return new Outcome.Compacted(pendingFloor, newest);
-    }
-
-    private static Outcome refused(Rejection objection) {
-        return new Outcome.Refused(objection);
     }
 
     /**

@@ -5,11 +5,11 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.engine.Members;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.store.Store;
 
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The {@link Directory}: group 1's list of the other groups and rings. It has a row in META once a
@@ -46,29 +46,10 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return outcome;
     }
 
-    public Outcome change(Command.ChangeRing command, Members cluster) {
-        set(now().after(command, cluster));
+    /** Makes a change to the directory that needs no revision and has no result. */
+    public Outcome update(UnaryOperator<Directory> change) {
+        set(change.apply(now()));
         return new Outcome.Nothing();
-    }
-
-    public Outcome set(Command.SetZones command) {
-        set(now().withZones(command.zones()));
-        return new Outcome.Nothing();
-    }
-
-    public Outcome set(Command.SetSites command) {
-        set(now().withSites(command.sites()));
-        return new Outcome.Nothing();
-    }
-
-    /** See {@link Directory#inNextEpoch}. */
-    public void beginEpoch(Members members, long epoch) {
-        set(now().inNextEpoch(members, epoch));
-    }
-
-    /** See {@link Directory#withoutLostRings}. */
-    public void replaceLostRings(Members members) {
-        set(now().withoutLostRings(members));
     }
 
     /** Deletes a keyspace, and its location if it has one. */

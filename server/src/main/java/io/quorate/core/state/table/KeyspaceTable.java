@@ -262,11 +262,6 @@ public final class KeyspaceTable implements StateTable {
         grow(RowLayout.keyspace(change.row()), growth(change));
     }
 
-    /** Updates a deleted keyspace's usage for a removed row. */
-    public void removed(Bytes row, VersionRow live) {
-        removed(RowLayout.keyspace(row), size(row, live));
-    }
-
     /** Subtracts keys that were removed together from a keyspace's usage. */
     public void removed(int keyspace, Usage keys) {
         grow(keyspace, Usage.NONE.minus(keys));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Owner;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
@@ -106,7 +107,7 @@ final class DirectoryTableTest {
             assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1));
             Bytes grant = CommandCodec.encode(new Command.GrantLease(0, 60_000_000_000L));
             group.apply(List.of(Entry.command(1, group.applied().index() + 1, grant)));
-            long lease = group.leases().getFirst();
+            long lease = group.leases(Owner.ANYONE).getFirst();
             assertTrue(lease < 1L << 53, "lease " + lease + " of group " + number);
             assertTrue(leases.add(lease));
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Compare;
@@ -51,7 +52,7 @@ class LeaseTableTest {
         assertEquals(List.of("b"), keys());
         assertEquals(bytes("v"), getAt(machine, 1, bytes("a"), 3).orElseThrow().value());
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
-        assertEquals(List.of(), machine.leases());
+        assertEquals(List.of(), machine.leases(Owner.ANYONE));
         assertEquals(0, rows());
     }
 
@@ -64,7 +65,7 @@ class LeaseTableTest {
         assertEquals(new Outcome.Leased(lease, TTL, TTL), apply(new Command.KeepAliveLease(lease)));
         assertEquals(OptionalLong.of(1_600), machine.nextDeadline());
         apply(new Command.Clock(1_599));
-        assertEquals(List.of(lease), machine.leases());
+        assertEquals(List.of(lease), machine.leases(Owner.ANYONE));
     }
 
     @Test
@@ -202,7 +203,7 @@ class LeaseTableTest {
         long lease = grant();
         apply(put("a", lease));
         machine = new KeyValueMachine(store);
-        assertEquals(List.of(lease), machine.leases());
+        assertEquals(List.of(lease), machine.leases(Owner.ANYONE));
         assertEquals(OptionalLong.of(TTL), machine.nextDeadline());
         apply(new Command.Clock(TTL));
         assertEquals(List.of(), keys());
@@ -215,7 +216,7 @@ class LeaseTableTest {
         store.stall(true);
         List<Entry> entries = entries(new Command.RevokeLease(lease), put("b", 0));
         assertEquals(Optional.empty(), machine.apply(entries));
-        assertEquals(List.of(lease), machine.leases());
+        assertEquals(List.of(lease), machine.leases(Owner.ANYONE));
         store.stall(false);
         machine.apply(entries);
         assertEquals(List.of("b"), keys());
@@ -298,6 +299,6 @@ class LeaseTableTest {
                         .toArray(Command[]::new));
         apply(new Command.RevokeLease(lease));
         assertFalse(keys().isEmpty());
-        assertEquals(List.of(), machine.leases());
+        assertEquals(List.of(), machine.leases(Owner.ANYONE));
     }
 }
