@@ -25,7 +25,6 @@ public final class Alarm {
         return afterNanos - Math.floorMod(afterNanos, periodNanos) + periodNanos;
     }
 
-    /** The time from which delays count. */
     public long nowNanos() {
         return nowNanos;
     }
@@ -40,12 +39,10 @@ public final class Alarm {
         if (nanos - nowNanos > 0) at(nanos);
     }
 
-    /** Requests a wake-up after this delay. */
     public void after(long delayNanos) {
         sleepNanos = Math.clamp(delayNanos, 0, sleepNanos);
     }
 
-    /** Requests an immediate wake-up. */
     public void atOnce() {
         sleepNanos = 0;
     }

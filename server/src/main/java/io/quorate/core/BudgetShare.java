@@ -35,7 +35,7 @@ public final class BudgetShare {
         return new BudgetShare(new Budget(max));
     }
 
-    /** The most that the given number of shares of one budget can hold together. */
+    /** The most that this many shares can hold together, given each one's guaranteed minimum. */
     public static long heldMax(long max, int shares) {
         return shares == 0 ? 0 : max + (shares - 1) * (max / GUARANTEED_DIVISOR);
     }
@@ -45,7 +45,7 @@ public final class BudgetShare {
         return new BudgetShare(budget);
     }
 
-    /** Sets how much the group holds now. A group that stops must set 0. */
+    /** Sets how much of the budget this share's group uses. A group that stops must set 0. */
     public void hold(long amount) {
         if (held == 0 && amount > 0) budget.holders.add(this);
         if (held > 0 && amount == 0) budget.holders.remove(this);

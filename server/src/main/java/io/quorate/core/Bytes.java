@@ -12,7 +12,6 @@ import java.util.Objects;
  */
 public final class Bytes implements Comparable<Bytes> {
 
-    /** No bytes. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
     private final byte[] array;
@@ -43,17 +42,14 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The number of bytes. */
     public int size() {
         return length;
     }
 
-    /** Whether there are no bytes. */
     public boolean isEmpty() {
         return length == 0;
     }
 
-    /** The byte at an index. */
     public byte at(int index) {
         return array[offset + Objects.checkIndex(index, length)];
     }
@@ -86,10 +82,7 @@ public final class Bytes implements Comparable<Bytes> {
         System.arraycopy(array, offset, to, at, length);
     }
 
-    /**
-     * The array behind the bytes, for adapters that would otherwise copy it. It must not be
-     * changed.
-     */
+    /** The backing array, for callers that would otherwise copy it. Do not change it. */
     public byte[] array() {
         return array;
     }
@@ -99,7 +92,6 @@ public final class Bytes implements Comparable<Bytes> {
         return offset;
     }
 
-    /** Whether the bytes begin with those of a prefix. */
     public boolean startsWith(Bytes prefix) {
         if (prefix.length > length) return false;
         int end = offset + prefix.length;

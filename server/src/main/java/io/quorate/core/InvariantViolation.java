@@ -18,10 +18,7 @@ public final class InvariantViolation extends Error {
         super(facts, cause);
     }
 
-    /**
-     * Throws unless a condition holds. The message names the values that break it, and is built
-     * only in that case.
-     */
+    /** Throws unless a condition holds. The message is formatted only in that case. */
     public static void require(boolean holds, String format, Object... facts) {
         if (!holds) throw new InvariantViolation(String.format(Locale.ROOT, format, facts));
     }

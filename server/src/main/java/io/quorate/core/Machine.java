@@ -11,11 +11,6 @@ import java.util.List;
  */
 public interface Machine<I, E> {
 
-    /**
-     * Handles one input.
-     *
-     * @param nowNanos the driver's monotonic clock, whose zero is arbitrary
-     * @return the effects to carry out, in this order
-     */
+    /** Handles one input. {@code nowNanos} is a monotonic clock whose zero is arbitrary. */
     List<E> step(long nowNanos, I input);
 }

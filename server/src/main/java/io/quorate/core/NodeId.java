@@ -20,7 +20,6 @@ public record NodeId(String name) implements Comparable<NodeId> {
         }
     }
 
-    /** Whether a name can be a node id. */
     public static boolean isValid(String name) {
         if (name.isEmpty() || name.length() > CHARACTERS_MAX) return false;
         return name.chars().allMatch(NodeId::isAllowed);

@@ -48,13 +48,10 @@ public sealed interface AccountChange {
 
     record RemoveGrants(String role, List<Grant> grants) implements AccountChange {}
 
-    /** Stores the key that verifies one process's tokens. The revision does not change. */
+    /** Stores a member's public key, which verifies its tokens. The revision does not change. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /**
-     * Whether this change enables authentication. While authentication is off, all other changes
-     * are refused.
-     */
+    /** Whether this change enables authentication. All others are refused while it is off. */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

@@ -1,10 +1,6 @@
 package io.quorate.core.access;
 
-/**
- * Why a change of users or roles was refused.
- *
- * @param why the message for the caller
- */
+/** Why a change of users or roles was refused, with a message for the caller. */
 public record AccountRefusal(Kind kind, String why) {
 
     public enum Kind {

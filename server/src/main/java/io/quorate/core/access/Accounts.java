@@ -36,9 +36,7 @@ public record Accounts(
     public static final Accounts NONE =
             new Accounts(0, false, 0, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), List.of());
 
-    /**
-     * How many user numbers a restore skips, because they may have been assigned after the backup.
-     */
+    /** How many user ids a restore skips, as they may have been assigned after the backup. */
     private static final long RESTORE_JUMP = 1_000_000;
 
     /** Checks a caller for the required permissions. Allows all if authentication is off. */
@@ -80,7 +78,7 @@ public record Accounts(
         return others.version > version ? others : this;
     }
 
-    /** The copy with which a group authorizes: no secrets, and only its keyspaces' grants. */
+    /** The copy for another group: without secrets, and with only its keyspaces' grants. */
     public Accounts copyFor(IntPredicate keyspaces) {
         var bare = new TreeMap<>(users);
         bare.replaceAll((_, user) -> user.withoutSecrets());
@@ -96,7 +94,7 @@ public record Accounts(
         return kept;
     }
 
-    /** These accounts with version 0, so that any other copy counts as newer. */
+    /** These accounts with version 0, so that any other copy of them counts as newer. */
     public Accounts withoutVersion() {
         return new Accounts(0, isEnabled, lastUser, users, roles, revokedCertificates, signingKeys);
     }

@@ -8,15 +8,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/**
- * The keys of one keyspace for which a user has one right, as ranges that do not touch. Immutable.
- */
+/** An immutable index of the key ranges of one keyspace on which a user has one right. */
 final class GrantedKeys {
 
     private final Right right;
     private final int keyspace;
 
-    /** The end of each range by its start. An empty end is no end. */
+    /** Maps the start of each range to its exclusive end; an empty end means no bound. */
     private final NavigableMap<Bytes, Bytes> ranges = new TreeMap<>();
 
     GrantedKeys(Right right, int keyspace, List<List<Grant>> roles) {

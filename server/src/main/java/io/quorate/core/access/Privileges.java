@@ -14,7 +14,7 @@ public final class Privileges {
     /** Up to this many grants, a linear scan checks one key faster than an index does. */
     private static final int SCANNED_GRANTS_MAX = 16;
 
-    /** The most cached indexes: enough for read, write and lock in two keyspaces. */
+    /** The most cached {@link GrantedKeys}: enough for read, write and lock in two keyspaces. */
     private static final int INDEXES_MAX = 6;
 
     private final User user;
@@ -23,7 +23,7 @@ public final class Privileges {
     private final int grants;
     private final boolean needsLockRight;
 
-    /** Cached indexes, newest first. The list is copy-on-write, so any thread may read it. */
+    /** Cached indexes of the grants, newest first. Copy-on-write, so any thread may read it. */
     private List<GrantedKeys> indexes = List.of();
 
     private Optional<Privileges> byOldRule = Optional.empty();
@@ -119,10 +119,7 @@ public final class Privileges {
         return byOldRule.get();
     }
 
-    /**
-     * Whether the user may use the lock that a key belongs to. The keys of the lock NAME are
-     * NAME/LEASE.
-     */
+    /** Whether the user may use the lock of a key. A lock NAME has the keys NAME/LEASE. */
     public boolean coversLockOf(int keyspace, Bytes key) {
         int slash = key.size() - 1;
         while (slash > 0 && key.at(slash) != '/') slash--;
@@ -131,7 +128,7 @@ public final class Privileges {
                 : covers(Right.LOCK, keyspace, key);
     }
 
-    /** Whether the user may change the password of a user, or sign it out. */
+    /** Whether this user is the named one or has root rights, as a password change requires. */
     public boolean isRootOr(String name) {
         return has(Right.ROOT) || (name.equals(user.name()) && !user.caller().isAnonymous());
     }

@@ -17,10 +17,7 @@ import java.util.Optional;
 /** A command that a log entry carries for the state machine. */
 public sealed interface Command {
 
-    /**
-     * This command without its {@link By} wrapper, which names the user; the command itself if it
-     * has none.
-     */
+    /** This command without the {@link By} wrapper that names its user, if it has one. */
     default Command withoutUser() {
         return this instanceof By by ? by.command() : this;
     }
@@ -28,7 +25,7 @@ public sealed interface Command {
     /** A command that only members propose, never on behalf of a user. */
     sealed interface Internal extends Command {}
 
-    /** A command that changes keys, with or without a fencing token. */
+    /** A command that changes keys: alone, with a fencing token, or across groups. */
     sealed interface Write extends Command {}
 
     /** A command that changes keys, and that a transaction may contain. */
@@ -63,7 +60,6 @@ public sealed interface Command {
         }
     }
 
-    /** Deletes a key or a range of keys. */
     record Delete(Keys keys, Previous previous) implements Change {
 
         /** A delete of one key that does not return the previous version. */
@@ -72,10 +68,7 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Removes a range that is too large for a {@link Delete}, as one change. Exists from {@link
-     * ClusterVersion#WITH_HIGHER_LIMITS} on.
-     */
+    /** Removes a range too large for a {@link Delete} as one change. Since cluster version 5. */
     record BulkDelete(Keys.Range keys) implements Command {}
 
     /**
@@ -100,9 +93,8 @@ public sealed interface Command {
     record MultiTxn(List<TxnPart> parts) implements Write {
 
         /**
-         * The other groups that this transaction writes to; none if the given part (one group's
-         * operations) only reads. A consistent backup has the writes of all these groups or of
-         * none.
+         * The other groups in which this transaction writes; none if the given part only reads. A
+         * consistent backup has the writes of all these groups or of none.
          */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
@@ -114,8 +106,8 @@ public sealed interface Command {
     }
 
     /**
-     * A step of two-phase commit. Leaders derive steps from applied state, so a step may be late or
-     * repeated. Such a step changes nothing.
+     * A step of two-phase commit. A leader may propose a step late or twice, and such a step
+     * changes nothing.
      */
     sealed interface TxnStep extends Internal {}
 
@@ -145,8 +137,8 @@ public sealed interface Command {
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
     /**
-     * Removes a participant's records of transactions that the coordinator has closed. If one still
-     * holds locks, it was aborted.
+     * Removes a participant's records of transactions that the coordinator has closed. A closed
+     * transaction that still holds locks was aborted.
      */
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
@@ -159,7 +151,7 @@ public sealed interface Command {
      */
     record RegisterClient(long ttlNanos, Order order) implements Command {}
 
-    /** The order in which a client's changes take effect. */
+    /** The order in which a registered client's writes take effect. */
     enum Order {
         /** In the order of their sequence numbers, without gaps. */
         BY_SEQUENCE,
@@ -167,7 +159,6 @@ public sealed interface Command {
         ANY
     }
 
-    /** Renews a client's time to live. */
     record KeepAliveClient(long client) implements Command {}
 
     /** Removes a client from the table, with all its cached outcomes. */
@@ -199,14 +190,10 @@ public sealed interface Command {
     /** Reads a lease's remaining time. */
     record LeaseTimeToLive(long lease) implements Command {}
 
-    /** Ends a lease now. */
+    /** Ends a lease now, and deletes its keys. */
     record RevokeLease(long lease) implements Command {}
 
-    /**
-     * Compacts the history before a revision, which becomes the first readable one.
-     *
-     * @param revision above the one of the last compaction, and at most the newest
-     */
+    /** Compacts the history before a revision that exists and is not compacted yet. */
     record Compact(long revision) implements Command {}
 
     /**
@@ -217,24 +204,17 @@ public sealed interface Command {
      */
     record CompactOlder(long retentionNanos) implements Internal {}
 
-    /**
-     * Raises the revision to at least this one, and changes no key. Exists from {@link
-     * ClusterVersion#WITH_REVISION_SKIPS} on.
-     */
+    /** Raises the revision to at least the given one without a write. Since cluster version 9. */
     record SkipRevisions(long revision) implements Command {}
 
-    /**
-     * Creates a keyspace.
-     *
-     * @param name one that {@link Keyspaces#whyInvalidName} accepts
-     */
+    /** Creates a keyspace, with a name that {@link Keyspaces#whyInvalidName} accepts. */
     record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
             implements Command {}
 
     /** Creates a keyspace that lives outside group 1. Exists since cluster version 3. */
     record CreateRoutedKeyspace(CreateKeyspace keyspace, Route route) implements Command {}
 
-    /** Changes a ring in the directory. Has no result, and a stale change has no effect. */
+    /** Changes the replica set (ring) of a quorum keyspace. A stale change has no effect. */
     record ChangeRing(GroupId ring, RingChange change) implements Internal {}
 
     /** Records the zones of all members in the directory. Exists since cluster version 3. */
@@ -243,7 +223,6 @@ public sealed interface Command {
     /** Records a new assignment of members to sites. Exists since cluster version 8. */
     record SetSites(Sites sites) implements Internal {}
 
-    /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
 
     /**
@@ -271,16 +250,12 @@ public sealed interface Command {
      */
     record ExpireLeases(long nanos) implements Internal {}
 
-    /**
-     * Raises the {@link ClusterVersion} to one that all members understand.
-     *
-     * @param version at least 1. A version below the cluster's changes nothing
-     */
+    /** Raises the {@link ClusterVersion} to one that all members know. It is never lowered. */
     record RaiseVersion(int version) implements Internal {}
 
     /**
-     * Compares the state hashes that the members reported for an earlier entry. Their next reports
-     * will be for this entry.
+     * Compares the state hashes that the members reported for an earlier entry. The members next
+     * report their hashes as of this entry.
      */
     record CompareDigests(DigestReports reports) implements Internal {}
 

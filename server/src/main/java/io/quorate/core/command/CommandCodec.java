@@ -65,7 +65,7 @@ public final class CommandCodec {
 
     private static final int NO_FLAGS = 0;
 
-    /** A flag of any command: {@link ApplyRules#OF_VERSION_2} apply. */
+    /** A flag of any command: it is applied by {@link ApplyRules#OF_VERSION_2}. */
     static final int BY_RULES_OF_VERSION_2 = 128;
 
     private static final int FLAGS_AT = 2;
@@ -96,7 +96,7 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** The command's bytes, in an array of their own. */
+    /** Encodes a command into a new array. */
     public static Bytes encode(Command command) {
         RowWriter to = new RowWriter(expectedBytes(command)).unsignedByte(FORMAT);
         switch (command) {
@@ -292,7 +292,7 @@ public final class CommandCodec {
         };
     }
 
-    /** Reads the number of a group. */
+    /** Reads the id of a group, which is never 0. */
     public static GroupId group(RowReader from) {
         int number = from.intVarint();
         if (number == 0) throw from.malformed("names the group 0");
@@ -352,8 +352,8 @@ public final class CommandCodec {
     }
 
     /**
-     * Whether what an encoded command does depends on the time of the log, so that a {@link
-     * Command.Clock} should come right before it.
+     * Whether an encoded command's effect depends on the replicated clock, so that the leader
+     * should log a {@link Command.Clock} right before it.
      */
     public static boolean dependsOnTime(Bytes command) {
         if (command.size() <= 2) return false;
@@ -395,20 +395,14 @@ public final class CommandCodec {
         return command.size() > 1 && command.at(1) == SET_SITES;
     }
 
-    /**
-     * Whether an encoded command is a {@link Command.BulkDelete}, or a user's command that wraps
-     * one.
-     */
+    /** Whether an encoded command is a {@link Command.BulkDelete}, with or without a user. */
     public static boolean isBulkDelete(Bytes command) {
         return command.size() > FLAGS_AT
                 && (command.at(1) == BULK_DELETE
                         || (command.at(1) == BY && (command.at(FLAGS_AT) & IN_BULK) != 0));
     }
 
-    /**
-     * Whether an encoded command is a {@link Command.SkipRevisions}, or a user's command that wraps
-     * one.
-     */
+    /** Whether an encoded command is a {@link Command.SkipRevisions}, with or without a user. */
     public static boolean skipsRevisions(Bytes command) {
         if (command.size() <= FLAGS_AT) return false;
         if (command.at(1) != BY) return command.at(1) == SKIP_REVISIONS;
@@ -431,7 +425,7 @@ public final class CommandCodec {
                 : (kind >= TxnCodec.MULTI_TXN && kind <= TxnCodec.RELEASE);
     }
 
-    /** Whether an encoded command is one of those that may lock keys. */
+    /** Whether an encoded command may lock keys: it begins or prepares a two-phase commit. */
     public static boolean takesLocks(Bytes command) {
         return isAcrossGroups(command) && command.at(1) <= TxnCodec.PREPARE;
     }

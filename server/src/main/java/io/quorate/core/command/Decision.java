@@ -8,10 +8,6 @@ public sealed interface Decision {
     /** All groups have voted yes. */
     record Commit() implements Decision {}
 
-    /**
-     * No part takes effect.
-     *
-     * @param response tells the caller why: an {@link Outcome.Unmet} or an {@link Outcome.Refused}
-     */
+    /** No group applies its part. The response, an unmet compare or a refusal, says why. */
     record Abort(Outcome response) implements Decision {}
 }

@@ -13,7 +13,6 @@ public record DigestReport(NodeId node, Weight weight, Result result) {
         LEARNER
     }
 
-    /** The content of a report. */
     public sealed interface Result {
 
         /** The state has this digest at this revision. */

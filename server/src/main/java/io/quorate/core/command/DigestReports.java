@@ -9,15 +9,9 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * All members' reports on their states after one entry.
- *
- * @param index the entry's index; 0 if there are no reports yet
- * @param all one report for each member
- */
+/** Each member's report on its state after the entry at a log index; 0 before any report. */
 public record DigestReports(long index, List<DigestReport> all) {
 
-    /** No reports yet. */
     public static final DigestReports NONE = new DigestReports(0, List.of());
 
     private static final int MISSING = 0;
@@ -49,9 +43,7 @@ public record DigestReports(long index, List<DigestReport> all) {
         to.varint(computed.revision()).raw(computed.digest().encode());
     }
 
-    /**
-     * These reports without expected digests, which the first {@link ClusterVersion} cannot decode.
-     */
+    /** These reports without the expected digests, which cluster version 1 cannot decode. */
     public DigestReports inVersion1Format() {
         return new DigestReports(index, all.stream().map(DigestReports::withoutExpected).toList());
     }

@@ -87,7 +87,7 @@ public record Keyspace(
         return new Keyspace(id, name, createdRevision, replication, limits, usage, stage);
     }
 
-    /** Reads a name from bytes of a row or a command. */
+    /** Decodes a keyspace's name, and fails the reader if the name is invalid. */
     static String name(RowReader from, Bytes ascii) {
         String name = new String(ascii.toArray(), StandardCharsets.US_ASCII);
         if (Keyspaces.whyInvalidName(name).isPresent())

@@ -11,7 +11,6 @@ public final class Keyspaces {
     /** The keyspace of requests that name none. It always exists. */
     public static final int DEFAULT = 1;
 
-    /** The name of the default keyspace. */
     public static final String DEFAULT_NAME = "default";
 
     /** The longest name, in characters, each of which is one byte. */

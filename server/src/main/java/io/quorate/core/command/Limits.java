@@ -29,10 +29,7 @@ public final class Limits {
      */
     public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
 
-    /**
-     * The longest command before {@link ClusterVersion#WITH_HIGHER_LIMITS}, when values were
-     * limited to 1 MiB.
-     */
+    /** The longest command before cluster version 5, when values were limited to 1 MiB. */
     private static final int OLD_COMMAND_BYTES_MAX =
             COMMAND_BYTES_MAX - VALUE_BYTES_MAX + (1 << 20);
 
@@ -93,9 +90,7 @@ public final class Limits {
      */
     public static final int BULK_KEYS_MAX = 200_000;
 
-    /**
-     * How many bytes of keys and values a bulk delete may remove. A watcher may buffer them all.
-     */
+    /** The most bytes of keys and values that a bulk delete removes. A watch may buffer all. */
     public static final int BULK_BYTES_MAX = 128 << 20;
 
     /**
@@ -106,10 +101,7 @@ public final class Limits {
 
     public static final int BULK_LEASED_KEY_BYTES = 128;
 
-    /**
-     * The most bytes of a range that a sort keeps in memory. It keeps fewer if the read has a key
-     * limit.
-     */
+    /** The most bytes of keys and values that a sorted range read keeps in memory. */
     public static final int SORTED_BYTES_MAX = 16 << 20;
 
     /** The highest sequence number that a client may give a write. */
@@ -184,10 +176,7 @@ public final class Limits {
                         && grant.ttlNanos() > TTL_NANOS_MAX);
     }
 
-    /**
-     * Why a node must not propose a command, in words for the caller; empty if the command is
-     * valid.
-     */
+    /** Why a node must not propose a command, as an error message; empty if it is valid. */
     public static Optional<String> whyInvalid(Command command) {
         return switch (command) {
             case Command.Put put ->

@@ -45,7 +45,7 @@ final class OperationCodec {
     private static final List<Query.Content> CONTENTS =
             List.of(Query.Content.VALUES, Query.Content.KEYS, Query.Content.COUNT);
 
-    /** How deep transactions can be nested in the log, far above what a client may send. */
+    /** The most nesting of transactions that decoding accepts: twice what a client may send. */
     private static final int DEPTH_MAX = 64;
 
     private OperationCodec() {}

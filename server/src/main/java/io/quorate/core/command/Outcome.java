@@ -8,11 +8,7 @@ import java.util.Optional;
 /** The result of an applied entry. It is the same on every replica. */
 public sealed interface Outcome {
 
-    /**
-     * The value is stored, at this revision.
-     *
-     * @param previous the version that it replaced, if the command asked for it and there was one
-     */
+    /** A put took effect. It has the replaced version if there was one and it was asked for. */
     record Put(long revision, Optional<Version> previous) implements Outcome {
 
         /** A put without a previous version. */
@@ -65,9 +61,7 @@ public sealed interface Outcome {
         FAILURE
     }
 
-    /**
-     * A transaction across groups has begun. Its response comes when all groups have finished it.
-     */
+    /** A two-phase commit has begun. The response follows when every group has finished. */
     record Begun(TxnId id) implements Outcome {}
 
     /**
@@ -92,31 +86,16 @@ public sealed interface Outcome {
      */
     record Unmet(GroupId group, int compare, long revision) implements Outcome {}
 
-    /** A client was registered under this id. */
+    /** A client was registered under this id, for exactly-once writes. */
     record Registered(long client) implements Outcome {}
 
-    /**
-     * The current state of a lease.
-     *
-     * @param ttlNanos the lease's full time to live
-     * @param leftNanos the remaining time, in log time
-     */
+    /** A lease's full time to live, and what is left of it by the replicated clock. */
     record Leased(long lease, long ttlNanos, long leftNanos) implements Outcome {}
 
-    /**
-     * The history before a revision was compacted.
-     *
-     * @param floor the first revision that can be read
-     * @param revision the newest
-     */
+    /** History before {@code floor} was compacted. {@code revision} is the newest revision. */
     record Compacted(long floor, long revision) implements Outcome {}
 
-    /**
-     * A keyspace was created, altered or deleted.
-     *
-     * @param revision the revision of the change
-     * @param keyspace the keyspace after the change
-     */
+    /** A keyspace after it was created, altered or deleted, and the revision of that change. */
     record OfKeyspace(long revision, Keyspace keyspace) implements Outcome {}
 
     /** The state machine refused the command, which changed nothing. */

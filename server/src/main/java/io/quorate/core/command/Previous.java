@@ -1,9 +1,7 @@
 package io.quorate.core.command;
 
-/** Whether a change returns the version that it replaced. */
+/** Whether the response to a put or delete includes the version that it replaced. */
 public enum Previous {
-    /** The response omits the previous version. */
     LEFT_OUT,
-    /** The response includes the previous version. */
     WANTED
 }

@@ -7,69 +7,35 @@ import io.quorate.core.engine.GroupId;
 /** Why the state machine refused a command. The reason is the same on every replica. */
 public sealed interface Rejection {
 
-    /**
-     * The command's ranges hold more keys than one entry may read.
-     *
-     * @param max the most keys that one entry may read
-     */
+    /** The command's ranges hold more than the {@code max} keys that one log entry may read. */
     record TooManyKeys(int max) implements Rejection {}
 
-    /**
-     * The command replaces, removes and reads more bytes than one entry may hold in memory.
-     *
-     * @param max the most bytes that one entry may hold
-     */
+    /** The command replaces, removes or reads more than the {@code max} bytes of one entry. */
     record TooManyBytes(int max) implements Rejection {}
 
-    /**
-     * The history before this revision is already compacted.
-     *
-     * @param floor the first revision that can be read
-     */
+    /** The revision is already compacted. {@code floor} is the first one that can be read. */
     record Compacted(long revision, long floor) implements Rejection {}
 
-    /**
-     * The revision does not exist yet.
-     *
-     * @param newest the newest revision
-     */
+    /** The revision does not exist yet: it is above the newest one. */
     record FutureRevision(long revision, long newest) implements Rejection {}
 
-    /** A rejection that concerns a keyspace. */
     sealed interface OfKeyspace extends Rejection {}
 
     /** There is no such keyspace: it was never created, or is deleted. */
     record UnknownKeyspace(int keyspace) implements OfKeyspace {}
 
-    /** There is a keyspace of this name already. */
     record KeyspaceExists(String name) implements OfKeyspace {}
 
-    /**
-     * There are too many keyspaces, including deleted ones whose keys are still being removed.
-     *
-     * @param max how many there may be
-     */
+    /** There are {@code max} keyspaces, counting deleted ones that still have keys to remove. */
     record TooManyKeyspaces(int max) implements OfKeyspace {}
 
-    /**
-     * Too many keyspaces live outside group 1.
-     *
-     * @param max the limit on such keyspaces
-     */
+    /** There are already {@code max} keyspaces with a consensus group or ring of their own. */
     record TooManyGroups(int max) implements OfKeyspace {}
 
-    /**
-     * The command would exceed a keyspace's limits.
-     *
-     * @param limits what it may hold
-     */
+    /** The command would make a keyspace hold more keys or bytes than its limits allow. */
     record KeyspaceFull(String name, KeyspaceLimits limits) implements OfKeyspace {}
 
-    /**
-     * A value is larger than its keyspace allows.
-     *
-     * @param max the largest allowed value, in bytes
-     */
+    /** A value is larger than the {@code max} bytes that its keyspace allows. */
     record ValueTooLarge(long max) implements OfKeyspace {}
 
     /** There is no such lease: it was never granted, or has ended. */
@@ -83,65 +49,36 @@ public sealed interface Rejection {
      */
     record StaleFence(long expected, long found) implements Rejection {}
 
-    /**
-     * A transaction across groups has locked one of the command's keys. This rejection is never
-     * cached for retries.
-     */
+    /** A two-phase commit has locked a key of the command. Not cached, so a retry can succeed. */
     record KeyLocked() implements Rejection {}
 
-    /**
-     * A transaction across groups was aborted at its deadline.
-     *
-     * @param group the first group that had not voted
-     */
+    /** A two-phase commit was aborted at its deadline, because this group had not voted. */
     record TxnTimedOut(GroupId group) implements Rejection {}
 
-    /** A lease with this id already exists. */
     record LeaseExists(long lease) implements Rejection {}
 
-    /**
-     * There are too many leases.
-     *
-     * @param max how many there may be
-     */
+    /** There are already {@code max} leases. */
     record TooManyLeases(int max) implements Rejection {}
 
     /** There is no such client: it was never registered, or has expired, or was unregistered. */
     record UnknownClient(long client) implements Rejection {}
 
-    /**
-     * A client that registered for in-order writes sent a change while one with a lower sequence
-     * number has not taken effect yet.
-     *
-     * @param next the sequence number that must come next
-     */
+    /** A client with in-order writes sent a later sequence number before {@code next}. */
     record SequenceSkipped(long next) implements Rejection {}
 
     /** The client already used this sequence for another change. */
     record SequenceReused(long sequence) implements Rejection {}
 
-    /**
-     * The client has confirmed that it received the response, so the response is no longer cached.
-     *
-     * @param lowest the lowest sequence whose response is cached
-     */
+    /** The client has acknowledged all responses below {@code lowest}, so they are dropped. */
     record AlreadyAcknowledged(long lowest) implements Rejection {}
 
     /** The change already took effect, but its response was too large to cache. */
     record ResponseNotCached() implements Rejection {}
 
-    /**
-     * The client has more unacknowledged changes than the table keeps for one client.
-     *
-     * @param max the most unacknowledged changes of one client
-     */
+    /** The client has more than the {@code max} unacknowledged writes that can be cached. */
     record TooManyUnacknowledged(int max) implements Rejection {}
 
-    /**
-     * The table of clients is full.
-     *
-     * @param max how many it holds
-     */
+    /** There are already {@code max} registered clients. */
     record TooManyClients(int max) implements Rejection {}
 
     /**

@@ -86,7 +86,7 @@ public record Selection(
             return chosen.thenComparing(SortBy.KEY.comparator);
         }
 
-        /** Whether this order needs a sort, because it is not the store's own. */
+        /** Whether this order needs a sort, because it is not the store's order of keys. */
         public boolean isSorted() {
             return !equals(NATURAL);
         }

@@ -2,11 +2,7 @@ package io.quorate.core.command;
 
 import io.quorate.core.engine.GroupId;
 
-/**
- * Identifies a transaction across groups.
- *
- * @param number the coordinator's sequence number for the transaction, from 1
- */
+/** Identifies a transaction across groups by its coordinator's sequence number, from 1. */
 public record TxnId(GroupId coordinator, long number) implements Comparable<TxnId> {
 
     @Override

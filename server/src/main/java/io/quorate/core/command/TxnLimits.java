@@ -147,9 +147,7 @@ final class TxnLimits {
         private final Set<Keys.One> deleted = new LinkedHashSet<>();
         private final List<Keys.Range> deletedRanges = new ArrayList<>();
 
-        /**
-         * Finds a key that one path through the transaction changes twice. Also records its keys.
-         */
+        /** Records the keys of a transaction, and finds one that a branch changes twice. */
         Optional<Bytes> findDuplicate(Command.Txn txn) {
             var success = new ChangedKeys();
             Optional<Bytes> found = success.findDuplicate(txn.success());

@@ -5,10 +5,8 @@ import io.quorate.core.engine.GroupId;
 import java.util.stream.Stream;
 
 /**
- * What a transaction across groups does in one group.
- *
- * @param txn has no failure branch, no nested transaction, and no put with a lease or a time to
- *     live
+ * The operations of a two-phase commit in one group. They have no failure branch, no nested
+ * transaction, and no put with a lease or a time to live.
  */
 public record TxnPart(GroupId group, Command.Txn txn) {
 

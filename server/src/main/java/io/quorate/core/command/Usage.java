@@ -1,11 +1,6 @@
 package io.quorate.core.command;
 
-/**
- * The size of a keyspace, or the amount by which a change alters it.
- *
- * @param keys the number of live keys
- * @param bytes the bytes of these keys and their values
- */
+/** A keyspace's count of live keys and their bytes with values, or a change of these. */
 public record Usage(long keys, long bytes) {
 
     public static final Usage NONE = new Usage(0, 0);

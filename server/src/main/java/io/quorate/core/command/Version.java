@@ -14,7 +14,6 @@ import io.quorate.core.Bytes;
 public record Version(
         Bytes value, long modRevision, long createRevision, long version, long lease) {
 
-    /** A copy of this version with an empty value. */
     public Version withoutValue() {
         return new Version(Bytes.EMPTY, modRevision, createRevision, version, lease);
     }

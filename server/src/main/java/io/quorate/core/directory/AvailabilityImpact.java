@@ -7,9 +7,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * How a membership change, or stopping some members, would affect one group or ring.
- *
- * @param reason a phrase that is printed after the keyspace's name
+ * Whether one group or ring stays available through a membership change or a stop of members. The
+ * reason is a phrase that is printed after the keyspace's name.
  */
 public record AvailabilityImpact(boolean isSafe, String reason) {
 

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 public record Directory(
         long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
 
-    /** The most locations: what a node can hold with its default memory and file limits. */
+    /** The most groups and rings: what a node can hold with default memory and file limits. */
     public static final int LOCATIONS_MAX = 100;
 
     /** How many group numbers a new epoch skips, because lost writes may have assigned them. */
@@ -46,7 +46,7 @@ public record Directory(
         this(version, last, locations, zones, Sites.NONE);
     }
 
-    /** The location with this number. */
+    /** The location of the keyspace that lives in this group or ring. */
     public Optional<KeyspaceLocation> find(GroupId group) {
         return locations.stream().filter(location -> location.group().equals(group)).findAny();
     }
@@ -63,7 +63,7 @@ public record Directory(
         return !group.isFirst() && group.compareTo(last) <= 0 && find(group).isEmpty();
     }
 
-    /** Whether there is no capacity for another location. */
+    /** Whether no further group or ring can be created. */
     public boolean isFull() {
         return locations.size() >= LOCATIONS_MAX || last.value() == Integer.MAX_VALUE;
     }
@@ -143,8 +143,8 @@ public record Directory(
     }
 
     /**
-     * Follows {@code inNextEpoch} in a site promotion: replaces each ring that has no complete
-     * replica among the members with an empty one. The directory's version does not change.
+     * Replaces each ring that has no complete replica among the members with an empty ring. A site
+     * promotion calls this after {@link #inNextEpoch}, so the version does not change again.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);

@@ -40,19 +40,19 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         };
     }
 
-    /** The ring of a quorum keyspace; empty for another. */
+    /** The ring (replica set) of a quorum keyspace; empty for a consensus keyspace. */
     public Optional<Ring> ring() {
         return route instanceof Route.OnRing(Ring ring) ? Optional.of(ring) : Optional.empty();
     }
 
-    /** The engine of a keyspace with a consensus group; empty for another. */
+    /** The consensus engine of the keyspace's group; empty for a quorum keyspace. */
     public Optional<EngineKind> engine() {
         return route instanceof Route.InGroup group
                 ? Optional.of(group.engine())
                 : Optional.empty();
     }
 
-    /** The members that may hold a replica: the voters, and former voters that have one. */
+    /** The members that may hold a replica: the voters, and ex-voters that still hold one. */
     public List<NodeId> hosts(Members cluster) {
         var hosts = new TreeSet<>(cluster.voters());
         for (NodeId replica : ring().map(Ring::replicas).orElse(List.of())) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.ToIntFunction;
 
-/** The rule for leader balancing: voters' counts of led groups differ by at most one. */
+/** Balances leaders, so that no voter leads two groups more than another voter. */
 public final class LeaderDistribution {
 
     /** One node should transfer the leadership of a group to another. */

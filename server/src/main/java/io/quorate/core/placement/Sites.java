@@ -45,7 +45,6 @@ public record Sites(
         return new TreeSet<>(byNode.values());
     }
 
-    /** Whether there is more than one site. */
     public boolean areSeveral() {
         return names().size() > 1;
     }
@@ -61,7 +60,7 @@ public record Sites(
         return members;
     }
 
-    /** How many members of a site are its majority. */
+    /** The size of a site's majority. */
     public int majority(String site) {
         return members(site).size() / 2 + 1;
     }

@@ -18,7 +18,7 @@ public record Floor(long epoch, long revision) implements Comparable<Floor> {
         return byEpoch != 0 ? byEpoch : Long.compare(revision, other.revision);
     }
 
-    /** Whether a state at this position satisfies the required minimum revision and epoch. */
+    /** Whether this position is in the required one's epoch, and at or after its revision. */
     public boolean hasReached(Floor demanded) {
         return epoch == demanded.epoch && revision >= demanded.revision;
     }
@@ -31,7 +31,7 @@ public record Floor(long epoch, long revision) implements Comparable<Floor> {
         return epoch > other.epoch;
     }
 
-    /** A text for people: the revision, and the epoch unless it is the first. */
+    /** The revision, and the epoch unless it is the first, for messages. */
     @Override
     public String toString() {
         return "revision " + revision + (epoch == 0 ? "" : " of epoch " + epoch);

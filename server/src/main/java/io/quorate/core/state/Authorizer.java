@@ -28,7 +28,7 @@ record Authorizer(
         LeaseTable leases,
         ClusterVersionTable version) {
 
-    /** What to do with a command. */
+    /** Whether a command is executed or refused. */
     sealed interface Verdict {
 
         record Execute(Command command, Owner owner) implements Verdict {}

@@ -1,6 +1,7 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
@@ -64,7 +65,7 @@ final class BulkDeletion {
     private Phase phase = Phase.MEASURING;
     private Optional<Rejection> rejection = Optional.empty();
 
-    /** Where the next step begins. */
+    /** The row key at which the next step's scan begins. */
     private Bytes next;
 
     private Usage usage = Usage.NONE;
@@ -135,9 +136,7 @@ final class BulkDeletion {
         return true;
     }
 
-    /**
-     * Adds the removal to an otherwise empty batch. May be repeated if the store refuses the batch.
-     */
+    /** Adds the removal to an empty batch. May be repeated if the store refuses that batch. */
     Outcome finish(StoreBatch batch) {
         if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
         if (copied == 0) return new Outcome.Deleted(state.pending().revision(), 0);
@@ -149,7 +148,7 @@ final class BulkDeletion {
         return new Outcome.Deleted(state.pending().advance(), copied);
     }
 
-    /** The rows of one step. */
+    /** The keys that one step reads, up to the limits of a step. */
     private static final class Page implements EntryChanges.Visitor {
 
         final Map<Bytes, VersionRow> rows = new LinkedHashMap<>();

@@ -46,7 +46,6 @@ final class CommandExecutor {
 
     static final Outcome KEY_LOCKED = new Outcome.Refused(new Rejection.KeyLocked());
 
-    /** The mode in which a command is executed. */
     private enum Run {
         /** Checks the command and applies its changes. */
         PLAIN,
@@ -91,10 +90,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Executes a command, and adds its changes to the batch.
-     *
-     * @param entry the index of its entry
-     * @param now the time of the log
+     * Executes a write, and adds its changes to the batch. {@code entry} is its log index, and
+     * {@code now} the time of the replicated clock.
      */
     Outcome execute(
             Command.Write command,
@@ -124,7 +121,7 @@ final class CommandExecutor {
         return outcome;
     }
 
-    /** Executes a part of a transaction across groups, and drops its changes. */
+    /** Tries this group's part of a two-phase commit to decide its vote, and keeps no change. */
     Outcome dryRun(TxnPart part) {
         entryChanges.begin();
         budget.begin(ApplyRules.OF_VERSION_2);
@@ -250,10 +247,7 @@ final class CommandExecutor {
         entryChanges.commit(batch);
     }
 
-    /**
-     * The keys attached to a lease, as rows of LATEST (the table of current versions), as many as
-     * one log entry may read.
-     */
+    /** A lease's keys with their versions, as many as one log entry may read. */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
 
     private boolean isLocked(Attached keys) {
@@ -261,8 +255,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Whether a transaction across groups may lock this key. It may not if the key's lease has
-     * ended, because overlapping transactions could then keep the key alive forever.
+     * Whether a two-phase commit may lock this key; always true outside a dry run. It may not if
+     * the key's lease has ended, as overlapping transactions could then keep the key alive forever.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;

@@ -45,9 +45,7 @@ final class EntryBudget {
         rejection = Optional.empty();
     }
 
-    /**
-     * Lowers the number of keys that the entry may read, including those that it has read already.
-     */
+    /** Lowers the number of keys that the entry may read, counting those already read. */
     void limitKeys(int ofKeys) {
         keysMax = ofKeys;
     }
@@ -57,7 +55,7 @@ final class EntryBudget {
         endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;
     }
 
-    /** Lifts all limits, for work that an earlier entry has measured. */
+    /** Begins without limits, for a two-phase commit whose dry run has passed them. */
     void beginUnlimited() {
         begin(ApplyRules.OF_VERSION_1);
         keysMax = Integer.MAX_VALUE;

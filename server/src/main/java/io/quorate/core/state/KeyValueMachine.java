@@ -110,9 +110,7 @@ public final class KeyValueMachine {
     /** The bulk delete in progress for the next entry, if any. */
     private Optional<BulkDeletion> deletion = Optional.empty();
 
-    /**
-     * All tables, in the order in which they write. The digest is last, since it covers the others.
-     */
+    /** All tables, in the order of writing. The digest is last, since it covers the others. */
     private List<StateTable> tables = List.of();
 
     /** Creates a machine that continues from the store's state, with a cache of 256 KiB. */
@@ -184,7 +182,6 @@ public final class KeyValueMachine {
         keyspaces.nextDeleted().ifPresent(executor::skipTombstones);
     }
 
-    /** The last entry applied. */
     public LogId applied() {
         return applied;
     }
@@ -209,9 +206,7 @@ public final class KeyValueMachine {
         return isBegun;
     }
 
-    /**
-     * The digest of the live state. It is equal on all replicas that have applied the same entries.
-     */
+    /** The hash of the live state, equal on all replicas that have applied the same entries. */
     public Digest digest() {
         return digest.digest();
     }
@@ -246,8 +241,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * The time of the log in nanoseconds, which leaders advance with {@link Command.Clock}. It only
-     * grows, and stands still while there is no leader.
+     * The log time in nanoseconds: a replicated clock that leaders advance with {@link
+     * Command.Clock}. It only grows, and stands still while there is no leader.
      */
     public long time() {
         return time.committed();
@@ -311,9 +306,7 @@ public final class KeyValueMachine {
         return keyspaces;
     }
 
-    /**
-     * The transactions across groups, as last applied. Installing a snapshot replaces this table.
-     */
+    /** The transactions across groups. Installing a snapshot replaces the returned table. */
     public TxnTable txns() {
         return txns;
     }
@@ -337,10 +330,7 @@ public final class KeyValueMachine {
         return pending.committedRevision();
     }
 
-    /**
-     * The last entry whose effect would survive a crash now, read back from the store. May read the
-     * disk.
-     */
+    /** The last entry whose effect would survive a crash now. May read the disk. */
     public LogId durableApplied() {
         return durableApplied(store);
     }
@@ -584,7 +574,7 @@ public final class KeyValueMachine {
         return outcome;
     }
 
-    /** Like {@link KeyValueView#compactedRevision}, for the current state. */
+    /** The first revision that can be read; 0 if history was never compacted. */
     public long compactedRevision() {
         return history.revision();
     }
@@ -594,7 +584,7 @@ public final class KeyValueMachine {
         return jumps;
     }
 
-    /** The time marks from which the age of revisions is known. */
+    /** Summarizes the recorded pairs of time and revision, for compaction by age. */
     public RevisionTimeMarks historyMarks() {
         return history.marks(revision());
     }
@@ -609,7 +599,7 @@ public final class KeyValueMachine {
         return store.writeAndClear(batch);
     }
 
-    /** The changes of the last {@link #apply}, if buffering is enabled. */
+    /** The watch events of the last {@link #apply}, if buffering is enabled. */
     public WatchEventBuffer events() {
         return events;
     }
@@ -631,7 +621,7 @@ public final class KeyValueMachine {
         return store.bytes();
     }
 
-    /** See {@link Store#freeBytes}. */
+    /** About how many bytes of the disk are free; see {@link Store#freeBytes}. */
     public long freeBytes() {
         return store.freeBytes();
     }
@@ -642,10 +632,7 @@ public final class KeyValueMachine {
                 store.view(), applied, revision(), history.revision(), digest(), counts);
     }
 
-    /**
-     * Dispatches changes of keys to everything that depends on them: the digest, leases, keyspaces
-     * and watches.
-     */
+    /** Passes each change of a key to the digest, leases, keyspace usage and watches. */
     private final class ChangeDispatcher implements EntryChanges.Listener {
 
         @Override

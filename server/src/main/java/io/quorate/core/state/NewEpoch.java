@@ -67,9 +67,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
                 members.epoch(), missed + FAILOVER_JUMP_MIN + spread, FAILOVER_KEYSPACES_JUMP);
     }
 
-    /**
-     * Records the epoch and the revisions that it skips, at which reads and watches are refused.
-     */
+    /** Stores the epoch and its skipped revisions, at which reads and watches are refused. */
     void write(long lastRevision, Store store, IncrementalDigest digest, StoreBatch batch) {
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(number));
         batch.put(

@@ -50,11 +50,7 @@ final class QueryCollector implements EntryChanges.Visitor {
         return query.order().by() == Selection.SortBy.VALUE;
     }
 
-    /**
-     * The result, after all keys were visited.
-     *
-     * @param revision the revision that was read
-     */
+    /** The result of the read at the given revision, after all keys were visited. */
     Outcome.Read outcome(long revision) {
         if (query.isSorted()) sort();
         if (query.content() == Query.Content.KEYS && isSortedByValue())

@@ -64,9 +64,7 @@ final class RestoreEpoch {
         return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
     }
 
-    /**
-     * Removes the history that an unfinished {@link BulkDeletion} had written before the backup.
-     */
+    /** Removes the history rows of a {@link BulkDeletion} that was unfinished in the backup. */
     private boolean removeUnfinishedHistory() {
         long revision = RowLayout.Applied.of(store).revision() + 1;
         ChangeId first = ChangeId.first(revision);
@@ -128,10 +126,7 @@ final class RestoreEpoch {
         new RowLayout.Applied(last, saved.revision() + next.jump()).write(batch);
     }
 
-    /**
-     * Restores the users in group 1. Other groups drop their copy, which may be newer than group
-     * 1's.
-     */
+    /** Restores the users in group 1. Other groups drop their copy, which may be newer. */
     private void restoreAccounts() {
         Optional<Bytes> row = store.meta(AccountTable.KEY);
         if (row.isEmpty()) return;

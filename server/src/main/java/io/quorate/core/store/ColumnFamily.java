@@ -7,10 +7,7 @@ package io.quorate.core.store;
 public enum ColumnFamily {
     /** Maps a key to its current version. A delete removes the row. */
     LATEST,
-    /**
-     * A sparse index: maps (key, superseding revision) to the change that holds the superseded
-     * version.
-     */
+    /** A sparse index by key into {@link #CHANGES}, which holds the key's old versions. */
     HISTORY,
     /** Maps (revision, ordinal) to the changed key and the version that was superseded. */
     CHANGES,

@@ -124,7 +124,7 @@ public final class RowReader {
         return list(Integer.MAX_VALUE, element);
     }
 
-    /** The next list, of which {@code element} reads each element. */
+    /** The next list: its size, at most {@code sizeMax}, and then each element. */
     public <T> List<T> list(int sizeMax, Supplier<T> element) {
         int size = intVarint();
         if (size > sizeMax) throw malformed("has a list of " + size);
@@ -150,12 +150,11 @@ public final class RowReader {
         return take(row.size() - at);
     }
 
-    /** Whether nothing is left. */
     public boolean isAtEnd() {
         return at == row.size();
     }
 
-    /** Checks that nothing is left. */
+    /** Fails if any bytes are left to read. */
     public void end() {
         if (at != row.size()) throw malformed("has " + (row.size() - at) + " bytes too many");
     }

@@ -54,7 +54,7 @@ public final class RowWriter {
         return this;
     }
 
-    /** A text in UTF-8, with its length before it. */
+    /** Writes a text in UTF-8, with a length prefix. */
     public RowWriter text(String text) {
         return sized(Bytes.utf8(text));
     }
@@ -65,7 +65,7 @@ public final class RowWriter {
         return unsignedByte(constant.ordinal());
     }
 
-    /** The number of elements, and then what {@code element} writes for each. */
+    /** Writes the number of elements, and then what {@code element} writes for each. */
     public <T> RowWriter list(Collection<T> elements, Consumer<T> element) {
         varint(elements.size());
         elements.forEach(element);
@@ -88,7 +88,7 @@ public final class RowWriter {
         at = 0;
     }
 
-    /** What was written. */
+    /** The bytes written so far, in the writer's own array. */
     public Bytes done() {
         return Bytes.wrap(to, 0, at);
     }

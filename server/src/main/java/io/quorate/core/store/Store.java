@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  */
 public interface Store extends AutoCloseable {
 
-    /** Deletes are refused below this many {@link #freeBytes}, which compactions need. */
+    /** Deletes are refused below this many {@link #freeBytes}, as compaction needs the space. */
     long DELETES_FREE_BYTES_MIN = 32 << 20;
 
     /** The current value of a row. */
@@ -49,7 +49,7 @@ public interface Store extends AutoCloseable {
      */
     boolean write(StoreBatch batch);
 
-    /** Whether {@link #write} would refuse any batch now, so that none is worth filling. */
+    /** Whether {@link #write} would refuse every batch now, so building one is wasted work. */
     default boolean isThrottled() {
         return false;
     }
@@ -62,7 +62,7 @@ public interface Store extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
-    /** Tries to {@link #write} once, and then gives the batch's memory back. */
+    /** Tries to {@link #write} a batch once, and clears the batch either way. */
     default boolean writeAndClear(StoreBatch batch) {
         boolean isWritten = write(batch);
         batch.clear();

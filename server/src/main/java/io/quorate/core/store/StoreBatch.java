@@ -10,7 +10,6 @@ import java.util.Optional;
  */
 public interface StoreBatch {
 
-    /** Sets a row. */
     default void put(ColumnFamily family, Bytes key, Bytes value) {
         put(family, key, value, Bytes.EMPTY, Bytes.EMPTY);
     }
@@ -33,6 +32,5 @@ public interface StoreBatch {
      */
     void deleteRange(ColumnFamily family, Bytes from, Bytes to);
 
-    /** Drops all changes. */
     void clear();
 }

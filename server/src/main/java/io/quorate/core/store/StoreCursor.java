@@ -8,7 +8,6 @@ public interface StoreCursor extends AutoCloseable {
     /** Skipping this many tombstones costs about as much as starting the scan again after them. */
     int SKIPS_PER_SEEK = 64;
 
-    /** Whether the cursor is at a row. */
     boolean isValid();
 
     /** The current row's key. The cursor must be at a row. */

@@ -21,9 +21,7 @@ public record StoreStats(
         boolean isWriteStopped,
         long backgroundErrors) {
 
-    /**
-     * The statistics of two databases together. They have the same families, and share one cache.
-     */
+    /** The sum for two databases, which have the same column families and share one cache. */
     public StoreStats plus(StoreStats other) {
         return new StoreStats(
                 IntStream.range(0, families.size())

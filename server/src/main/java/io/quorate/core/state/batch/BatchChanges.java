@@ -44,7 +44,7 @@ public final class BatchChanges implements StateTable {
         revision = committedRevision;
     }
 
-    /** Counts what the entries of the batch have touched. */
+    /** The counter of the work that the batch's entries have done. */
     public BatchCost cost() {
         return cost;
     }

@@ -59,9 +59,7 @@ final class ChangedRows {
         return rows;
     }
 
-    /**
-     * The live changed rows between two keys, ascending. Do not change anything while you iterate.
-     */
+    /** The changed rows in a range that still exist, ascending. Do not write while iterating. */
     Iterator<Map.Entry<Bytes, VersionRow>> live(EmptyRanges.Span span) {
         if (!isOrdered) rows.forEach(this::order);
         isOrdered = true;

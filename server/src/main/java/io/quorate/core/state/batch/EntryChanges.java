@@ -29,10 +29,7 @@ public final class EntryChanges {
 
     /** Receives live keys in ascending order. */
     public interface Visitor {
-        /**
-         * Receives a live key, as its row in LATEST (the table of current versions). Returns
-         * whether to continue.
-         */
+        /** Receives a key in its stored form, and its version. Returns whether to continue. */
         boolean visit(Bytes row, VersionRow live);
     }
 
@@ -82,9 +79,7 @@ public final class EntryChanges {
     private final Map<Bytes, VersionRow> dropped = new LinkedHashMap<>();
     private final ChangedRows rows = new ChangedRows();
 
-    /**
-     * @param batchChanges the changes of earlier entries in the batch
-     */
+    /** Collects changes on top of those of the batch's earlier entries. */
     public EntryChanges(BatchChanges batchChanges, Listener listener, EmptyRanges empty) {
         this.batchChanges = batchChanges;
         this.listener = listener;
@@ -140,10 +135,7 @@ public final class EntryChanges {
         return new Change(row, id, Optional.of(live), Optional.empty(), head, 0);
     }
 
-    /**
-     * Writes only the history rows of a delete. The key stays in LATEST (the table of current
-     * versions).
-     */
+    /** Writes only the history rows of a delete. The key's current version stays. */
     public static void writeHistoryOfDelete(
             StoreBatch batch, Bytes row, ChangeId id, VersionRow live) {
         supersede(batch, deletion(row, id, live), live.deleted(), new LinkedHashSet<>());
@@ -154,7 +146,7 @@ public final class EntryChanges {
         dropped.put(row, live);
     }
 
-    /** What is changed so far, in the order of the ordinals. */
+    /** The entry's changes so far, in order. */
     public List<Change> changes() {
         return changes;
     }

@@ -60,9 +60,7 @@ final class ScanLayer {
         return lookahead.isPresent() ? lookahead.get().getKey() : from;
     }
 
-    /**
-     * Takes the row at {@link #lowest} if it is known. Otherwise only searches for the next one.
-     */
+    /** Returns the next row if it was already found. Otherwise only searches for it. */
     Optional<Map.Entry<Bytes, VersionRow>> step() {
         var taken = lookahead;
         lookahead = Optional.empty();

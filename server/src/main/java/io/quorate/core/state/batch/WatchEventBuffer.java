@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Buffers the changes of the last batch for watches. Nothing is buffered while there are no
- * watches.
- */
+/** Buffers the changes of the last batch for watches, while there are any watches. */
 public final class WatchEventBuffer {
 
     private final List<KeyEvent> events = new ArrayList<>();
@@ -22,7 +19,6 @@ public final class WatchEventBuffer {
         isEnabled = true;
     }
 
-    /** Stops buffering changes. */
     public void disable() {
         isEnabled = false;
         clear();
@@ -44,9 +40,7 @@ public final class WatchEventBuffer {
         if (isEnabled) unbuffered = Optional.of(span);
     }
 
-    /**
-     * The key range of the last batch's unbuffered changes, which watches must read from the store.
-     */
+    /** The range of the last batch's unbuffered changes, which watches read from the store. */
     public Optional<KeySpan> unbuffered() {
         return unbuffered;
     }

@@ -21,7 +21,7 @@ import java.util.HexFormat;
  */
 public final class DigestCoverage {
 
-    /** The row of {@link ColumnFamily#META} with the digest. */
+    /** The key of the metadata row that stores the digest. */
     static final Bytes KEY = Bytes.utf8("d");
 
     private static final String META_LETTERS = "mtecolksvgux";

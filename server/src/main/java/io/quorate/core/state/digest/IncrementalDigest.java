@@ -29,10 +29,7 @@ public final class IncrementalDigest implements StateTable {
     private Digest pending;
     private final Store store;
 
-    /**
-     * Caches the rows that earlier batches have {@link #set}, so each batch need not read them
-     * again.
-     */
+    /** Caches the rows that earlier batches have {@link #set}, to save reading them again. */
     private final Map<Bytes, Optional<Bytes>> cachedRows = new LinkedHashMap<>();
 
     private final Map<Bytes, Optional<Bytes>> setInBatch = new LinkedHashMap<>();
@@ -56,7 +53,6 @@ public final class IncrementalDigest implements StateTable {
         return committed;
     }
 
-    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
         pending = committed;
@@ -105,9 +101,7 @@ public final class IncrementalDigest implements StateTable {
         set(batch, key, Optional.empty());
     }
 
-    /**
-     * Writes or removes a row of META, at most once per batch. No other code may write that row.
-     */
+    /** Sets or removes a metadata row that no other code writes, at most once per batch. */
     public void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
         Optional<Bytes> cached = cachedRows.get(key);
         replaced(key, cached == null ? store.meta(key) : cached, value);
@@ -120,7 +114,6 @@ public final class IncrementalDigest implements StateTable {
         batch.put(ColumnFamily.META, DigestCoverage.KEY, pending.encode());
     }
 
-    /** Called when the store has written the batch. */
     @Override
     public void commit() {
         committed = pending;

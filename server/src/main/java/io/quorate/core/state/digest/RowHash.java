@@ -30,10 +30,7 @@ final class RowHash {
 
     private byte[] scratch = new byte[USUAL_BYTES];
 
-    /**
-     * The hash of a row whose value comes in two parts. It does not depend on where the value is
-     * split.
-     */
+    /** Hashes a row whose value comes in two parts. Where the value is split does not matter. */
     Digest of(ColumnFamily family, Bytes key, Bytes first, Bytes second) {
         int length = Integer.BYTES + key.size() + first.size() + second.size();
         if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + USUAL_BYTES];

@@ -26,7 +26,7 @@ final class ChangeFeed {
     /** A page ends once the events of all its readers total this many bytes. */
     private static final int EVENT_BYTES_MAX = 1 << 20;
 
-    /** A reader, and its events in this page. */
+    /** One watch's request, and the events collected for it in this page. */
     private static final class Share {
         private final int number;
         private final FeedReader reader;
@@ -56,9 +56,7 @@ final class ChangeFeed {
 
     private long eventBytes;
 
-    /**
-     * @param bytesMax the byte limit for each reader's events. The first event may exceed it
-     */
+    /** Limits each reader's page to {@code bytesMax} bytes, which its first event may exceed. */
     ChangeFeed(StoreView view, List<FeedReader> readers, int bytesMax) {
         this.view = view;
         this.bytesMax = bytesMax;

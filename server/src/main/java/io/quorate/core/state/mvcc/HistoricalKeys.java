@@ -53,10 +53,7 @@ final class HistoricalKeys implements RangeCursor.Keys {
         return live.compareTo(past) <= 0 ? live : past;
     }
 
-    /**
-     * Moves the cursor over LATEST (the current versions) past the key, and returns the key's row
-     * there.
-     */
+    /** Moves the cursor over current versions past a key. Returns the key's row, if any. */
     private Optional<Bytes> advanceLatest(Bytes key) {
         if (!latest.isValid() || !latest.key().equals(key)) return Optional.empty();
         Bytes row = latest.value();

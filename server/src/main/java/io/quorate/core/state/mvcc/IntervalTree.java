@@ -113,10 +113,7 @@ public final class IntervalTree<T> {
         return up;
     }
 
-    /**
-     * Finds the values of all spans that contain a key, which is given in its stored form (its row
-     * key).
-     */
+    /** Finds the values of all spans that contain a key, given in its stored form. */
     public void find(Bytes row, Consumer<T> found) {
         find(root, row, found);
     }

@@ -39,17 +39,14 @@ public record KeyEvent(
                 before.map(ended -> ended.version().copied()));
     }
 
-    /** The key. */
     public Bytes key() {
         return RowLayout.key(row);
     }
 
-    /** Whether the change was a delete. */
     public boolean isDelete() {
         return version.isEmpty();
     }
 
-    /** This event without the previous version. */
     KeyEvent withoutPrevious() {
         return previous.isEmpty() ? this : new KeyEvent(change, row, version, Optional.empty());
     }

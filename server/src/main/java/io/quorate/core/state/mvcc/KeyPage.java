@@ -4,10 +4,5 @@ import io.quorate.core.command.KeyVersion;
 
 import java.util.List;
 
-/**
- * A page of a range, in the requested order.
- *
- * @param versions the keys of the page
- * @param last whether this is the last page
- */
+/** A page of a range's keys in the requested order, and whether it is the last page. */
 public record KeyPage(List<KeyVersion> versions, boolean last) {}

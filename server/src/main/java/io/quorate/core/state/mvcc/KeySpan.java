@@ -13,7 +13,6 @@ import io.quorate.core.state.row.RowLayout;
  */
 public record KeySpan(Bytes from, Bytes to) {
 
-    /** One key. */
     public static KeySpan ofKey(int keyspace, Bytes key) {
         return ofRow(RowLayout.latest(keyspace, key));
     }
@@ -50,7 +49,6 @@ public record KeySpan(Bytes from, Bytes to) {
         return from.compareTo(to) >= 0;
     }
 
-    /** The keyspace that the span is in. */
     public int keyspace() {
         return RowLayout.keyspace(from);
     }

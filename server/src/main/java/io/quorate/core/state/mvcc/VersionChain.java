@@ -31,10 +31,7 @@ public final class VersionChain {
 
     private VersionChain() {}
 
-    /**
-     * Whether HISTORY (the sparse index of old versions) gets a row for a version that is being
-     * superseded.
-     */
+    /** Whether a version gets a row in the sparse index of old versions when it is replaced. */
     public static boolean isIndexed(VersionRow.Head superseded) {
         return superseded.deleted() || superseded.version() % STRIDE == 0;
     }
@@ -120,7 +117,7 @@ public final class VersionChain {
         return Optional.empty();
     }
 
-    /** The key's first change in a later revision that HISTORY indexes. */
+    /** The first change of a key after a revision that the index of old versions has. */
     static Optional<ChangeId> nextIndexedChange(StoreView view, Bytes row, long revision) {
         Bytes from = RowLayout.historyKeyOf(row, revision + 1);
         Bytes to = RowLayout.historyKeyOf(row, Long.MAX_VALUE);

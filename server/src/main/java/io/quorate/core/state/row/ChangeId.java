@@ -14,7 +14,6 @@ public record ChangeId(long revision, int ordinal) implements Comparable<ChangeI
         return new ChangeId(revision, 0);
     }
 
-    /** Orders changes as they were made. */
     @Override
     public int compareTo(ChangeId other) {
         int byRevision = Long.compare(revision, other.revision);

@@ -24,10 +24,7 @@ public final class EmptyRanges {
     /** How many ranges are remembered: those with the most removed rows. */
     private static final int RANGES_MAX = 256;
 
-    /**
-     * @param end the exclusive end of the range
-     * @param removed about how many removed rows a scan need not skip
-     */
+    /** An empty range's exclusive end, and about how many tombstones it spares a scan. */
     private record EmptyRange(Bytes end, long removed) {}
 
     /** A range of row keys. The end is exclusive. */

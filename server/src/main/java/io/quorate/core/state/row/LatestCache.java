@@ -55,7 +55,7 @@ public final class LatestCache {
         owner = 0;
     }
 
-    /** How many rows the shared memory holds: for tests. */
+    /** How many rows all caches in the shared memory hold, for tests. */
     int size() {
         return rows.size();
     }

@@ -82,9 +82,7 @@ public final class RowLayout {
 
     public static final Bytes APPLIED_KEY = Bytes.utf8("a");
 
-    /**
-     * The row of {@link ColumnFamily#META} with the group's members, as the last entry set them.
-     */
+    /** The key of the metadata row with the group's members, as the last entry set them. */
     public static final Bytes MEMBERS_KEY = Bytes.utf8("m");
 
     /** The row of {@link ColumnFamily#META} with the epoch, as eight bytes. */
@@ -177,7 +175,7 @@ public final class RowLayout {
         return map;
     }
 
-    /** Encodes a client's key as its row key in LATEST, the column family of current versions. */
+    /** Encodes a client's key as the row key of its current version. */
     public static Bytes latest(int keyspace, Bytes key) {
         byte[] from = key.array();
         int first = key.arrayOffset();
@@ -202,10 +200,7 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /**
-     * Converts a row key of the LATEST column family to one of HISTORY (the index of old versions),
-     * by appending the revision that superseded the version.
-     */
+    /** The key in the index of old versions: a current row's key, plus a revision. */
     public static Bytes historyKeyOf(Bytes latest, long supersedingRevision) {
         int size = latest.size();
         byte[] to = new byte[size + Long.BYTES];
@@ -214,18 +209,12 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /**
-     * Converts a row key of the HISTORY column family (the index of old versions) to that of LATEST
-     * (current versions), by dropping the revision.
-     */
+    /** The row key of a key's current version, from a key in the index of old versions. */
     public static Bytes latestOf(Bytes history) {
         return history.slice(0, history.size() - Long.BYTES);
     }
 
-    /**
-     * The revision at which an old version was overwritten or deleted, from its row key in the
-     * HISTORY column family.
-     */
+    /** The revision that overwrote or deleted a version, from the version's index key. */
     public static long supersedingRevision(Bytes history) {
         return BigEndian.getLong(history, history.size() - Long.BYTES);
     }
@@ -245,18 +234,12 @@ public final class RowLayout {
                 BigEndian.getInt(key.array(), key.arrayOffset() + Long.BYTES));
     }
 
-    /**
-     * Extracts the changed key from a value of the change log (column family CHANGES), encoded as a
-     * row key of LATEST.
-     */
+    /** The row key of the changed key, from a value of the change log. */
     public static Bytes changedKey(Bytes change) {
         return change.slice(0, keyEnd(change));
     }
 
-    /**
-     * Extracts the overwritten or deleted version from a value of the change log (column family
-     * CHANGES); empty if there is none.
-     */
+    /** The overwritten or deleted version in a value of the change log; empty if none. */
     public static Bytes supersededVersion(Bytes change) {
         return change.slice(keyEnd(change), change.size());
     }
@@ -282,7 +265,7 @@ public final class RowLayout {
         return new ChangeId(supersedingRevision(history), ordinal);
     }
 
-    /** The first row key of a range, in both LATEST and HISTORY. */
+    /** The first row key of a range, among current versions and in the index of old ones. */
     public static Bytes begin(int keyspace, Bytes start) {
         return latest(keyspace, start);
     }
@@ -295,7 +278,7 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** Decodes the client's key from a row key of LATEST. */
+    /** Decodes the client's key from the row key of its current version. */
     public static Bytes key(Bytes latest) {
         Bytes escaped = latest.slice(keyspaceEnd(latest), latest.size() - END_BYTES);
         int size = keyBytes(latest);
@@ -309,7 +292,7 @@ public final class RowLayout {
         return Bytes.wrap(key);
     }
 
-    /** The length of the client's key within a row key of LATEST. */
+    /** The length of the client's key, from the row key of its current version. */
     public static int keyBytes(Bytes latest) {
         int from = keyspaceEnd(latest);
         int to = latest.size() - END_BYTES;
@@ -320,7 +303,7 @@ public final class RowLayout {
         return bytes;
     }
 
-    /** The keyspace of a row in LATEST. */
+    /** The keyspace of a key, from the row key of its current version. */
     public static int keyspace(Bytes latest) {
         int first = latest.at(0) & 0xFF;
         return first > KEYSPACE_OF_ONE_BYTE_MAX

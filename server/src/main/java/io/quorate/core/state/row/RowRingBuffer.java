@@ -59,12 +59,7 @@ final class RowRingBuffer {
 
     private int lastOwner;
 
-    /**
-     * Creates a cache of about this size.
-     *
-     * @param bytes the size of the buffer; the table needs a sixteenth to an eighth of that in
-     *     addition
-     */
+    /** Creates a buffer of about this size. Its hash table takes up to an eighth more. */
     RowRingBuffer(int bytes) {
         int aligned = Math.max(bytes, BYTES_PER_SLOT * BUCKET) & -ALIGNMENT;
         this.segmentBytes = aligned / SEGMENTS;
@@ -129,7 +124,7 @@ final class RowRingBuffer {
         copy(rowTail, from + rowHead.size());
     }
 
-    /** Takes this many bytes, and returns their position. */
+    /** Reserves bytes for a row and returns their position. May evict the oldest segment. */
     private int allocate(int capacity) {
         if (ends[current] + capacity > segmentBytes) {
             current = (current + 1) % SEGMENTS;

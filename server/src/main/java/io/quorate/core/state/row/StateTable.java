@@ -14,6 +14,6 @@ public interface StateTable {
     /** Adds the changed rows to the batch. */
     void write(StoreBatch batch);
 
-    /** Called when the store has written the batch. */
+    /** Keeps the batch's changes. Called when the store has written the batch. */
     void commit();
 }

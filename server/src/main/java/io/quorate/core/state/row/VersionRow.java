@@ -18,9 +18,7 @@ public record VersionRow(Bytes head, Bytes tail) {
 
     private static final int LEASE = 1;
 
-    /**
-     * A flag: the row stores its change's position within the revision. The first change omits it.
-     */
+    /** A flag: the row stores its change's position in the revision, because that is not 0. */
     private static final int ORDINAL = 2;
 
     /** A flag: the version was superseded by a delete. */
@@ -64,7 +62,6 @@ public record VersionRow(Bytes head, Bytes tail) {
         return head.size() + tail.size();
     }
 
-    /** How many bytes the value has. */
     public int valueBytes() {
         RowReader reader = reader(head);
         head(reader);

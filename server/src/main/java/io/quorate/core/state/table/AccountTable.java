@@ -19,10 +19,7 @@ import io.quorate.core.store.Store;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/**
- * The users and roles in group 1, or another group's copy of them. They are stored in one row of
- * META, once users are in use.
- */
+/** The users and roles in group 1, or another group's copy of them. */
 public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
@@ -36,7 +33,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     private final KeyspaceTable keyspaces;
     private final BatchCost cost;
 
-    /** The last answer of {@link #privileges}, with its index of grants. */
+    /** The last result of {@link #privileges}, kept because it caches an index of grants. */
     private Optional<Privileges> lastUser = Optional.empty();
 
     public AccountTable(
@@ -76,10 +73,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
         if (now().version() > 0) replace(now().restored());
     }
 
-    /**
-     * A caller's privileges under the accounts of {@link #now}. Their grants count toward the
-     * batch's cost.
-     */
+    /** A caller's current privileges. Checking their grants counts toward the batch's cost. */
     public Optional<Privileges> privileges(Caller caller) {
         boolean isKnown = lastUser.isPresent() && lastUser.get().user().caller().equals(caller);
         if (!isKnown) lastUser = now().privileges(caller);

@@ -38,9 +38,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     /** The first letter of the keys of cached outcomes in the store's metadata. */
     public static final char OUTCOME = 'o';
 
-    /**
-     * Roughly how many outcomes of expired clients one entry removes. Later entries do the rest.
-     */
+    /** About how many cached outcomes of expired clients one log entry removes. */
     private static final int EXPIRED_OUTCOMES_MAX = 4_096;
 
     /**
@@ -68,7 +66,6 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
         load(store, RegisteredClient::decode);
     }
 
-    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
         super.begin();
@@ -244,7 +241,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
         }
     }
 
-    /** Removes a client. Returns the greatest number of outcomes that this can have removed. */
+    /** Removes a client and its cached outcomes. Returns an upper bound on their number. */
     private int remove(long id, RegisteredClient client) {
         int removedOutcomes = removeOutcomes(id, client, Long.MAX_VALUE);
         change(id, Optional.empty());
@@ -273,7 +270,6 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
         }
     }
 
-    /** Called when the store has written the batch. */
     @Override
     public void commit() {
         super.commit();

@@ -39,14 +39,12 @@ public final class CompactionTable implements StateTable {
     private long pendingFloor;
     private NavigableMap<Long, Long> pendingMarks;
 
-    /** Loads the floor of a store. */
     public CompactionTable(Store store) {
         floor = RowLayout.number(store, FLOOR_KEY);
         marks = RowLayout.longMap(store.meta(MARKS_KEY).orElse(Bytes.EMPTY));
         begin();
     }
 
-    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
         pendingFloor = floor;
@@ -58,10 +56,7 @@ public final class CompactionTable implements StateTable {
         return floor;
     }
 
-    /**
-     * Summarizes the time marks (pairs of a time and the newest revision then), given the current
-     * revision.
-     */
+    /** Summarizes the recorded pairs of time and revision, given the current revision. */
     public RevisionTimeMarks marks(long revision) {
         boolean hasUnmarkedRevision = revision > markedRevision(marks, floor);
         var oldest = marks.isEmpty() ? OptionalLong.empty() : OptionalLong.of(marks.firstKey());
@@ -114,7 +109,6 @@ public final class CompactionTable implements StateTable {
         }
     }
 
-    /** Writes what the batch changed. */
     @Override
     public void write(StoreBatch batch) {
         if (pendingFloor != floor)
@@ -123,7 +117,6 @@ public final class CompactionTable implements StateTable {
             batch.put(ColumnFamily.META, MARKS_KEY, RowLayout.longMap(pendingMarks));
     }
 
-    /** Called when the store has written the batch. */
     @Override
     public void commit() {
         floor = pendingFloor;

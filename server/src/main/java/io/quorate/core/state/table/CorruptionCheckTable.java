@@ -50,7 +50,6 @@ public final class CorruptionCheckTable implements StateTable {
     private Optional<NodeId> committedChosen;
     private Optional<NodeId> pendingChosen;
 
-    /** Loads the table from a store. */
     public CorruptionCheckTable(Store store) {
         long at = RowLayout.number(store, COMPARED_AT_KEY);
         DigestReports reports =
@@ -66,14 +65,13 @@ public final class CorruptionCheckTable implements StateTable {
         begin();
     }
 
-    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
         pending = committed;
         pendingChosen = committedChosen;
     }
 
-    /** The reports after the last batch. */
+    /** The members' digest reports in the last comparison. */
     public DigestReports reports() {
         return committed.reports();
     }
@@ -88,7 +86,7 @@ public final class CorruptionCheckTable implements StateTable {
         return committed.at();
     }
 
-    /** Records the reports of an entry. */
+    /** Records a comparison of digests, and its verdict. */
     public Outcome compare(Command.CompareDigests compare, long index, StoreBatch batch) {
         pending = Comparison.of(index, compare.reports(), pending.isDiverged());
         batch.put(ColumnFamily.META, COMPARED_AT_KEY, RowLayout.eightBytes(index));
@@ -107,10 +105,7 @@ public final class CorruptionCheckTable implements StateTable {
         return committedChosen;
     }
 
-    /**
-     * Records which member's state the operator chose to keep, unless the replicas no longer
-     * diverge.
-     */
+    /** Records whose state the operator chose to keep, if the replicas still diverge. */
     public Outcome keep(Command.KeepState keep, StoreBatch batch) {
         if (pending.isDiverged()) {
             pendingChosen = Optional.of(keep.member());
@@ -129,7 +124,6 @@ public final class CorruptionCheckTable implements StateTable {
     @Override
     public void write(StoreBatch batch) {}
 
-    /** Called when the store has written the batch. */
     @Override
     public void commit() {
         committed = pending;

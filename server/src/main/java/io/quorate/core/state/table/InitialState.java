@@ -26,9 +26,7 @@ public final class InitialState {
 
     private InitialState() {}
 
-    /**
-     * The offset that this group adds to a log index to form a lease or client id; 0 in group 1.
-     */
+    /** What this group adds to a log index to form a lease or client id; 0 in group 1. */
     public static long idBase(Store store) {
         return RowLayout.number(store, ID_BASE_KEY);
     }

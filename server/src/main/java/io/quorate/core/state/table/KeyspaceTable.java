@@ -53,10 +53,7 @@ public final class KeyspaceTable implements StateTable {
     private final Map<String, Integer> names = new TreeMap<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
-    /**
-     * Whether a deleted keyspace's rows stay. True outside group 1, where the whole group is
-     * dropped.
-     */
+    /** True outside group 1, where deleting a keyspace drops the whole group, not each row. */
     private final boolean keepsDeleted;
 
     private int last = Keyspaces.DEFAULT;
@@ -67,7 +64,6 @@ public final class KeyspaceTable implements StateTable {
 
     private List<Integer> lastDeleted = List.of();
 
-    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public KeyspaceTable(Store store, IncrementalDigest digest) {
         this.digest = digest;
         this.keepsDeleted = InitialState.idBase(store) != 0;
@@ -92,10 +88,7 @@ public final class KeyspaceTable implements StateTable {
         return BigEndian.getInt(key.array(), key.arrayOffset() + 1);
     }
 
-    /**
-     * Computes a keyspace's usage by scanning its keys. Needed only while no metadata row stores
-     * that usage.
-     */
+    /** Counts a keyspace's keys and bytes by a scan, for a store that has no row for it. */
     private static Usage countUsage(Store store, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
@@ -115,7 +108,6 @@ public final class KeyspaceTable implements StateTable {
         else deleted.add(keyspace.id());
     }
 
-    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
         changed.clear();
@@ -205,9 +197,7 @@ public final class KeyspaceTable implements StateTable {
         return changed(keyspace.with(limits), nextRevision.getAsLong());
     }
 
-    /**
-     * Deletes a keyspace. From here on no client reaches its keys, and later entries remove them.
-     */
+    /** Deletes a keyspace. Clients can no longer reach its keys; later entries remove them. */
     Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         Optional<Keyspace> found = live(command.keyspace());
         if (found.isEmpty()) return unknown(command.keyspace());
@@ -267,12 +257,12 @@ public final class KeyspaceTable implements StateTable {
         grow(keyspace, Usage.NONE.minus(keys));
     }
 
-    /** The size of one live key. */
+    /** What one live key adds to its keyspace's usage. */
     public static Usage size(Bytes row, VersionRow live) {
         return new Usage(1, RowLayout.keyBytes(row) + live.valueBytes());
     }
 
-    /** The amount by which a change alters the size. */
+    /** How much a put or delete changes its keyspace's usage. */
     public static Usage growth(EntryChanges.Change change) {
         if (change.left().isPresent() && change.live().isPresent()) {
             return new Usage(
@@ -312,7 +302,6 @@ public final class KeyspaceTable implements StateTable {
         changed.put(id, Optional.empty());
     }
 
-    /** Writes what the batch changed. */
     @Override
     public void write(StoreBatch batch) {
         changed.forEach(
@@ -320,7 +309,6 @@ public final class KeyspaceTable implements StateTable {
         if (pendingLast != last) digest.put(batch, LAST_KEY, RowLayout.varint(pendingLast));
     }
 
-    /** Called when the store has written the batch. */
     @Override
     public void commit() {
         List<Integer> gone = new ArrayList<>();

@@ -27,16 +27,12 @@ final class LeaseExpiryQueue {
 
     private final long promotedNanos;
 
-    /**
-     * @param promotedNanos see {@link LastPromotion#time}
-     */
+    /** Creates empty queues, given the log time of the last site promotion, or 0. */
     LeaseExpiryQueue(long promotedNanos) {
         this.promotedNanos = promotedNanos;
     }
 
-    /**
-     * When a lease expires. A promotion renews clients' leases, since it may have lost a renewal.
-     */
+    /** When a lease expires. A site promotion renews leases, as it may have lost renewals. */
     long deadline(long id, LeaseRecord lease) {
         boolean isRenewed = promotedNanos > 0 && id < LeaseTable.TTL_LEASE_ID_MIN && lease.isLive();
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();

@@ -33,7 +33,7 @@ public final class LeaseRows {
         return attachedBegin(lease + 1);
     }
 
-    /** The row that attaches a key to a lease. The key is given as its row in LATEST. */
+    /** The key of the row that attaches a key, given in its stored form, to a lease. */
     public static Bytes attached(long lease, Bytes latest) {
         byte[] to = new byte[HEAD_BYTES + latest.size()];
         to[0] = ATTACHED;
@@ -42,10 +42,7 @@ public final class LeaseRows {
         return Bytes.wrap(to);
     }
 
-    /**
-     * The keys of one keyspace that are attached to a lease, ascending; empty if over {@code
-     * bytesMax}.
-     */
+    /** A lease's keys in one keyspace, ascending; empty if they exceed {@code bytesMax}. */
     public static Optional<List<Bytes>> keys(
             KeyValueView view, long lease, int keyspace, int bytesMax) {
         List<Bytes> keys = new ArrayList<>();
@@ -62,7 +59,7 @@ public final class LeaseRows {
         return Optional.of(keys);
     }
 
-    /** Extracts the row key in LATEST from the row that attaches a key to a lease. */
+    /** Extracts the attached key, in its stored form, from the key of an attachment row. */
     static Bytes latest(Bytes attached) {
         return attached.slice(HEAD_BYTES, attached.size());
     }

@@ -49,7 +49,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
      */
     private static final long LOCKED_RETRY_NANOS = 250_000_000;
 
-    /** The TTL lease ids reserved for each entry: more than the puts that one can hold. */
+    /** The ids of per-key leases reserved for each log entry: more than it can have puts. */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
     private final LeaseExpiryQueue deadlines;
@@ -74,7 +74,6 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         load(store, LeaseRecord::decode);
     }
 
-    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
         super.begin();
@@ -158,7 +157,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return more <= 0 || counts.admits(owner.user(), more, Limits.LEASES_MAX, rules);
     }
 
-    /** Creates the lease of a single key. */
+    /** Creates the private lease of one key that is put with a time to live. */
     public void grantTtlLease(long id, long ttlNanos, long now, Owner owner) {
         change(id, Optional.of(LeaseRecord.granted(ttlNanos, now, owner)));
     }
@@ -193,10 +192,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         change(id, find(id).map(lease -> lease.endedUntil(now + LOCKED_RETRY_NANOS)));
     }
 
-    /**
-     * Removes a lease that has ended and has no keys any more, or the lease of a single key that is
-     * gone.
-     */
+    /** Removes a lease that has ended and has no keys left, or a TTL lease whose key is gone. */
     public void remove(long id) {
         if (find(id).isPresent()) change(id, Optional.empty());
     }
@@ -267,7 +263,6 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return rows.hasNext() ? Optional.of(rows.next().getKey()) : Optional.empty();
     }
 
-    /** Writes what the batch changed. */
     @Override
     public void write(StoreBatch batch) {
         super.write(batch);
@@ -280,7 +275,6 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
                 });
     }
 
-    /** Called when the store has written the batch. */
     @Override
     public void commit() {
         super.commit();

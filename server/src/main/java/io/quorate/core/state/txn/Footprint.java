@@ -24,9 +24,7 @@ public record Footprint(List<KeySpan> reads, List<KeySpan> writes, boolean delet
         return new Footprint(List.of(keys), List.of(), false);
     }
 
-    /**
-     * A command's footprint in the group that applies it. Keys attached to leases are not included.
-     */
+    /** The keys that a command touches in this group, not counting the keys of its leases. */
     public static Footprint of(Command command) {
         boolean deletesKeyspace = command.withoutUser() instanceof Command.DeleteKeyspace;
         var keys = new Footprint(new ArrayList<>(), new ArrayList<>(), deletesKeyspace);

@@ -12,9 +12,7 @@ public final class LockSet {
     private final IntervalTree<Footprint> exclusive = new IntervalTree<>();
     private long lastNumber;
 
-    /**
-     * Takes the locks for some keys, without checking for conflicts. Returns the release action.
-     */
+    /** Locks keys without checking for conflicts. Returns the action that unlocks them. */
     public Runnable add(Footprint keys) {
         Runnable reads = add(shared, keys.reads(), keys);
         Runnable writes = add(exclusive, keys.writes(), keys);

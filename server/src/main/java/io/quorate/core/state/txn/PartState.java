@@ -1,5 +1,6 @@
 package io.quorate.core.state.txn;
 
+import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.TxnPart;
 import io.quorate.core.command.Usage;
@@ -8,10 +9,7 @@ import io.quorate.core.engine.GroupId;
 import java.util.List;
 import java.util.SortedMap;
 
-/**
- * The two-phase commit state of a part: the operations of a cross-group transaction that one group
- * executes.
- */
+/** How far one group has come with its part (its operations) of a two-phase commit. */
 public sealed interface PartState {
 
     /**
@@ -28,11 +26,7 @@ public sealed interface PartState {
             int resultBytes)
             implements PartState {}
 
-    /**
-     * The group has voted no.
-     *
-     * @param response tells the caller why
-     */
+    /** The group has voted no. The response tells the caller why. */
     record Refused(Outcome response) implements PartState {}
 
     /**
@@ -41,10 +35,7 @@ public sealed interface PartState {
      */
     record Finished(long revision) implements PartState {
 
-        /**
-         * The placeholder revision for a group's share of a transaction, if that share was lost in
-         * a recovery from a lost majority.
-         */
+        /** The revision recorded if recovery from a lost majority has lost the group's part. */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

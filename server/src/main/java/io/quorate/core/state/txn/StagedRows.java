@@ -55,7 +55,7 @@ final class StagedRows implements StateTable {
         undo.clear();
     }
 
-    /** A row as the last batch has left it. */
+    /** A row as the store has it, without the changes of the current batch. */
     Optional<Bytes> stored(Bytes key) {
         return store.meta(key);
     }

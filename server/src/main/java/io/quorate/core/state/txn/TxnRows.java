@@ -88,11 +88,7 @@ public final class TxnRows {
                 Optional.empty());
     }
 
-    /**
-     * Encodes the row of a part (one group's share of a transaction).
-     *
-     * @param results the part's results, stored only if it is finished
-     */
+    /** Encodes one group's share of a transaction, with its results only if it is finished. */
     static Bytes part(PartState part, List<Outcome> results) {
         var to = new RowWriter(128);
         switch (part) {

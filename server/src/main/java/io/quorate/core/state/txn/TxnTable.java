@@ -59,7 +59,6 @@ public final class TxnTable {
     private final boolean endsWithItsKeyspace;
     private long lastNumber;
 
-    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public TxnTable(Store store, IncrementalDigest digest, BatchCost cost) {
         this.endsWithItsKeyspace = InitialState.idBase(store) != 0;
         this.digest = digest;
@@ -122,12 +121,12 @@ public final class TxnTable {
         return !isIdle() && blocks(Footprint.of(command));
     }
 
-    /** Whether a linearizable read has to wait. */
+    /** Whether a linearizable read must wait, because a transaction has write-locked a key. */
     public boolean blocksRead(KeySpan keys) {
         return !keys.isEmpty() && locks.blocksRead(keys);
     }
 
-    /** Whether a key, given as its row in LATEST, has a lock of either kind. */
+    /** Whether a key, given in its stored form, has a read or write lock. */
     public boolean isLocked(Bytes row) {
         return hasLocks() && locks.blocksWrite(KeySpan.ofRow(row));
     }
@@ -150,15 +149,13 @@ public final class TxnTable {
         return Optional.ofNullable(coordinated.get(id.number()));
     }
 
-    /**
-     * As coordinator: whether a transaction is closed or aborted, so participants may forget it.
-     */
+    /** Whether a transaction that this group coordinates is closed or aborted. */
     public boolean hasClosed(TxnId id) {
         return id.number() <= lastNumber
                 && coordinated(id).map(Transaction::isAborted).orElse(true);
     }
 
-    /** As coordinator: the transactions that a participant must still remember. */
+    /** The transactions of this coordinator that a participant must still remember. */
     public OpenTxns openFor(GroupId participant) {
         var numbers = new TreeSet<Long>();
         for (Transaction txn : coordinated.values()) {
@@ -167,11 +164,7 @@ public final class TxnTable {
         return new OpenTxns(lastNumber, numbers);
     }
 
-    /**
-     * Begins to coordinate a transaction.
-     *
-     * @param numbered the exactly-once command that wraps it, if any
-     */
+    /** Begins to coordinate a transaction, which an exactly-once command may wrap. */
     public TxnId open(
             Command.MultiTxn txn,
             Caller caller,
@@ -254,12 +247,12 @@ public final class TxnTable {
         return Optional.ofNullable(parts.get(id));
     }
 
-    /** As participant: whether this group has learned that a transaction is closed. */
+    /** Whether this group has learned from the coordinator that a transaction is closed. */
     public boolean hasReleased(TxnId id) {
         return open.getOrDefault(id.coordinator(), OpenTxns.UNKNOWN).isClosed(id.number());
     }
 
-    /** Records a vote. */
+    /** Records this group's vote on a transaction. A yes vote locks the keys. */
     public void vote(TxnId id, PartState vote) {
         set(id, vote, List.of());
     }
@@ -320,9 +313,7 @@ public final class TxnTable {
         return torn;
     }
 
-    /**
-     * Removes the parts of a coordinator's closed transactions, and remembers that they are closed.
-     */
+    /** Records which transactions a coordinator has closed, and removes their parts here. */
     public void release(GroupId coordinator, OpenTxns news) {
         OpenTxns known = open.getOrDefault(coordinator, OpenTxns.UNKNOWN).merge(news);
         rows.put(TxnRows.key(TxnRows.OPEN, coordinator), TxnRows.row(known::write));
