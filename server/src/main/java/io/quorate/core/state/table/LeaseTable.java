@@ -22,7 +22,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The leases and their attached keys. Leases are in memory and in rows, and attached keys only in
@@ -60,6 +59,11 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
 
     /** Caches the key of each recent TTL lease, which saves a seek in the store. */
     private final LatestCache ttlKeyCache;
+
+    public interface KeyVisitor {
+        /** Receives a key in its stored form. Returns whether to continue. */
+        boolean visit(Bytes latest);
+    }
 
     private enum Attachment {
         MADE,
@@ -224,11 +228,11 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     }
 
     /** Passes the row key of each of a lease's keys to a visitor, until it returns false. */
-    public void visit(LeaseKeyReader inStore, long id, Predicate<Bytes> visitor) {
+    public void visit(LeaseKeyReader inStore, long id, KeyVisitor visitor) {
         Optional<Bytes> cached =
                 id >= TTL_LEASE_ID_MIN ? ttlKeyCache.get(cacheKey(id)) : Optional.empty();
         if (cached.isPresent()) {
-            visitor.test(Bytes.wrap(cached.get().toArray()));
+            visitor.visit(Bytes.wrap(cached.get().toArray()));
             return;
         }
         Bytes from = LeaseRows.attachedBegin(id);
@@ -237,7 +241,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         if (id >= TTL_LEASE_ID_MIN) {
             Optional<Bytes> only =
                     rows.isEmpty() ? inStore.singleKey(id) : Optional.of(rows.firstKey());
-            if (only.isPresent()) visitor.test(LeaseRows.latest(only.get()));
+            only.map(LeaseRows::latest).ifPresent(visitor::visit);
             return;
         }
         try (var stored = inStore.of(id, empty, cost)) {
@@ -249,7 +253,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
                 Bytes row = fromBatch ? rows.firstKey() : next.get();
                 if (next.isPresent() && next.get().equals(row)) next = next(stored);
                 boolean isEnded = fromBatch && rows.pollFirstEntry().getValue() == Attachment.ENDED;
-                if (!isEnded && !visitor.test(LeaseRows.latest(row))) return;
+                if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
             }
         }
     }

@@ -37,6 +37,7 @@ public abstract class SingleRowTable<T> implements StateTable {
     }
 
     /** Replaces the value. Passing the very object that {@link #now} returns changes nothing. */
+    @SuppressWarnings("ReferenceEquality")
     void set(T next) {
         isChanged |= next != pending;
         pending = next;
