@@ -131,7 +131,8 @@ public final class FileDisk implements Disk {
         fsync(directory);
     }
 
-    private static void fsync(Path directory) throws IOException {
+    /** Makes the creation, renaming and deletion of the files in a directory durable. */
+    public static void fsync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -48,11 +48,8 @@ final class BackupReader implements AutoCloseable {
 
         @Override
         public IOException unknownVersion(int version) {
-            return corrupt(
-                    "it has version "
-                            + version
-                            + ", and this kvd reads up to version "
-                            + BackupFrame.VERSION_GROUPS);
+            String why = "it has version %s, and this kvd reads up to version %s";
+            return corrupt(why.formatted(version, BackupFrame.VERSION_GROUPS));
         }
 
         @Override
@@ -132,11 +129,9 @@ final class BackupReader implements AutoCloseable {
         List<Integer> otherGroups = frame.otherGroups();
         for (KeyspaceLocation location : locations) {
             if (otherGroups.contains(location.group().value())) continue;
+            String name = location.keyspace().name();
             throw new InvalidBackupException(
-                    file,
-                    "it is no whole backup: it lacks the keyspace '"
-                            + location.keyspace().name()
-                            + "'");
+                    file, "it is no whole backup: it lacks the keyspace '" + name + "'");
         }
         if (!otherGroups.equals(
                 locations.stream().map(location -> location.group().value()).toList())) {

@@ -42,6 +42,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
@@ -65,7 +66,7 @@ final class BackupRestorer {
     private static final Bytes RESTORE_SEMANTICS =
             Bytes.utf8("revisions, ids and the secrets of rings begin anew");
 
-    /** Opens the states of a group on the new node's disk. */
+    /** Opens the directory of a group's stores on the new node's disk. */
     interface StateOpener {
         StateDirectories open(GroupId group, StateKind kind) throws IOException;
     }
@@ -75,7 +76,7 @@ final class BackupRestorer {
     private final long clusterId;
     private final StateOpener stateOpener;
 
-    /** Where the log of each group begins. */
+    /** The last entry of each restored state. The group's new log begins after it. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
     /** Each group's saved contents, to detect partly saved cross-group transactions. */
@@ -170,47 +171,43 @@ final class BackupRestorer {
             }
             backup.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
-            List<String> torn =
-                    SnapshotContents.torn(saved).stream()
-                            .map(
-                                    group ->
-                                            first.directory()
-                                                    .find(group)
-                                                    .map(its -> "'" + its.keyspace().name() + "'")
-                                                    .orElse("those of group 1"))
-                            .toList();
-            if (!torn.isEmpty())
-                LOG.warn(
-                        "the backup has only parts of some transactions across groups:"
-                                + " check the keyspaces {}",
-                        String.join(", ", torn));
-            if (!first.accounts().users().isEmpty()) {
-                LOG.warn(
-                        "the users and rights are those of the backup: API keys, certificates,"
-                                + " passwords and rights that were revoked since are valid again."
-                                + " Revoke them once more");
-            }
-            if (!first.accounts().isEnabled()) {
-                LOG.warn(
-                        "users are off in the backup, so the cluster is open, unless its members"
-                                + " have --require-users on: run 'kvctl auth enable' if it had"
-                                + " users");
-            }
+            warnOperator(first);
             return new RosterFile(first.directory(), first.epoch());
         }
     }
 
+    private void warnOperator(KeyValueMachine first) {
+        var torn = new StringJoiner(", ");
+        for (GroupId group : SnapshotContents.torn(saved)) {
+            var name = first.directory().find(group).map(its -> "'" + its.keyspace().name() + "'");
+            torn.add(name.orElse("those of group 1"));
+        }
+        if (torn.length() > 0)
+            LOG.warn(
+                    "the backup has only parts of some transactions across groups: check the"
+                            + " keyspaces {}",
+                    torn);
+        if (!first.accounts().users().isEmpty())
+            LOG.warn(
+                    "the users and rights are those of the backup: API keys, certificates,"
+                            + " passwords and rights that were revoked since are valid again."
+                            + " Revoke them once more");
+        if (!first.accounts().isEnabled())
+            LOG.warn(
+                    "users are off in the backup, so the cluster is open, unless its members have"
+                            + " --require-users on: run 'kvctl auth enable' if it had users");
+    }
+
     private void restore(KeyspaceLocation location, Manifest part) throws IOException {
-        try (StateDirectories directories =
-                stateOpener.open(location.group(), StateKind.KEY_VALUE)) {
-            bases.put(
-                    location.group(), restoreState(location.group(), part, directories).applied());
+        GroupId group = location.group();
+        try (StateDirectories directories = stateOpener.open(group, StateKind.KEY_VALUE)) {
+            bases.put(group, restoreState(group, part, directories).applied());
         }
     }
 
     /**
-     * Restores a ring. Every member gets the saved rows; the new replicas then take new positions
-     * in the ring.
+     * Restores a ring (a quorum keyspace). Every member gets all saved rows, and the new replicas
+     * then take new positions in the ring.
      */
     private void restoreRing(KeyspaceLocation location, Manifest part) throws IOException {
         GroupId ring = location.group();

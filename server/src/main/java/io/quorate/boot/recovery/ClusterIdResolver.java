@@ -5,6 +5,7 @@ import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.DataDirectoryException;
+import io.quorate.boot.storage.IdentityFile;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.peer.ClusterIdFetcher;
@@ -13,7 +14,6 @@ import io.quorate.wire.Address;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Finds a node's cluster id: from its settings, from a restored backup, or by asking members. */
 public final class ClusterIdResolver {
@@ -32,7 +32,9 @@ public final class ClusterIdResolver {
         if (config.cluster().restoreFrom().isPresent())
             BackupRestorer.run(config, config.cluster().restoreFrom().get());
         try {
-            Optional<Bytes> restored = DataDirectory.restoreId(config.node().dataDir());
+            Optional<Bytes> restored =
+                    DataDirectory.identityOf(config.node().dataDir())
+                            .flatMap(IdentityFile::restoreId);
             return restored.map(name -> BackupRestorer.clusterId(config.cluster().id(), name))
                     .map(config::withClusterId)
                     .orElse(config);
@@ -44,8 +46,8 @@ public final class ClusterIdResolver {
     /** A joining node asks for the cluster id only once. Later it reads it from its directory. */
     private static KvdConfig resolveByJoin(KvdConfig config) throws StartupException {
         try {
-            OptionalLong known = DataDirectory.clusterId(config.node().dataDir());
-            if (known.isPresent()) return config.withClusterId(known.getAsLong());
+            Optional<IdentityFile> known = DataDirectory.identityOf(config.node().dataDir());
+            if (known.isPresent()) return config.withClusterId(known.get().clusterId());
             List<String> members = config.cluster().join().stream().map(Address::toString).toList();
             try (var tls = NodeTls.open(config.tls(), config.certificateOwner())) {
                 EngineKind engine = config.consensus().engine();

@@ -120,7 +120,9 @@ public final class RootPasswordReset implements AutoCloseable {
         }
     }
 
-    /** The stored record of the reset to this password; written now if there is none. */
+    /**
+     * Returns the stored record of a reset to this password, and writes it first if there is none.
+     */
     private RootResetFile begin(long generation) throws IOException {
         Optional<RootResetFile> earlier =
                 RootResetFile.read(dataDir)

@@ -15,13 +15,11 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.ForcedMembership;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.TargetMembership;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
@@ -81,7 +79,7 @@ public final class SoleSurvivor {
     /** Requires existing data, so that a typo in {@code --data-dir} creates no new directory. */
     private static void refuseWithoutData(Path dataDir) throws StartupException {
         try {
-            if (DataDirectory.clusterId(dataDir).isEmpty()) throw noDataIn(dataDir);
+            if (DataDirectory.identityOf(dataDir).isEmpty()) throw noDataIn(dataDir);
         } catch (DataDirectoryException refused) {
             throw new StartupException(refused.getMessage(), refused);
         }
@@ -101,13 +99,14 @@ public final class SoleSurvivor {
                         GroupId.FIRST, config.consensus().engine(), storage.first().recovered());
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
+        var opener =
+                new GroupStorage.Opener(
+                        config, storage.budgets(), StoreListener.NONE, storage.log());
         for (KeyspaceLocation location : storage.roster().directory().locations()) {
             if (!(location.route() instanceof Route.InGroup route)) continue;
-            var log =
-                    new GroupLog(
-                            location.group(),
-                            route.engine(),
-                            recovered(config, storage, location, route));
+            var opened = opener.group(location, route, storage.roster().firstEpoch(route));
+            opened.directories().close();
+            var log = new GroupLog(location.group(), route.engine(), opened.recovered());
             if (!members(log.found).voters().contains(self))
                 notJoined.add(location.keyspace().name());
             logs.add(log);
@@ -130,46 +129,37 @@ public final class SoleSurvivor {
         else PromotionFile.delete(storage.directory().path());
         if (appends.isEmpty()) return self + " is already the only member";
         LogId last = last(first.found);
-        return self
-                + " is now the only member"
-                + (appends.size() > 1 ? " of " + appends.size() + " groups" : "")
-                + ", and has kept its log up to entry "
-                + last.index()
-                + " of term "
-                + last.term()
-                + (notJoined.isEmpty()
+        String groups = appends.size() > 1 ? " of " + appends.size() + " groups" : "";
+        String lacking =
+                notJoined.isEmpty()
                         ? ""
-                        : ". It had no vote in " + notJoined + ", and may lack their keys")
-                + ". Start it as usual, then add new members under new names."
-                + " It begins epoch "
-                + alone.epoch()
-                + ", whose revisions lie above those of the lost writes";
+                        : ". It had no vote in " + notJoined + ", and may lack their keys";
+        String result =
+                "%s is now the only member%s, and has kept its log up to entry %s of term %s%s."
+                        + " Start it as usual, then add new members under new names. It begins"
+                        + " epoch %s, whose revisions lie above those of the lost writes";
+        return result.formatted(self, groups, last.index(), last.term(), lacking, alone.epoch());
     }
 
     /**
-     * The journal records that make a node the only member of its groups.
+     * The journal records that make a node the only member of each group in which it is not yet
+     * alone.
      *
      * @param soleMember see {@link #soleMember}
      */
     static List<GroupAppend> records(List<GroupLog> logs, Members soleMember)
             throws StartupException {
         List<GroupAppend> appends = new ArrayList<>();
+        NodeId self = soleMember.ids().first();
         for (GroupLog log : logs) {
-            soleMemberRecords(log.group, log.engine, log.found, soleMember).ifPresent(appends::add);
+            refuseHole(log.found);
+            Members now = members(log.found);
+            if (now.ids().equals(soleMember.ids()) && now.epoch() >= soleMember.epoch()) continue;
+            long next = last(log.found).index() + 1;
+            var records = ForcedMembership.records(self, log.engine, log.found, soleMember, next);
+            appends.add(new GroupAppend(log.group, records));
         }
         return appends;
-    }
-
-    private static RecoveredState recovered(
-            KvdConfig config, NodeStorage storage, KeyspaceLocation location, Route.InGroup route)
-            throws IOException, JournalCorruptException {
-
-        GroupStorage<KeyValueMachine> group =
-                new GroupStorage.Opener(
-                                config, storage.budgets(), StoreListener.NONE, storage.log())
-                        .group(location, route, storage.roster().firstEpoch(route));
-        group.directories().close();
-        return group.recovered();
     }
 
     /**
@@ -199,25 +189,11 @@ public final class SoleSurvivor {
     }
 
     /**
-     * Whether a site promotion excluded this node. If so, the node must neither fence the promoted
-     * members nor begin a higher epoch than theirs.
+     * Whether a standby site was promoted without this node. If so, this node must neither shut out
+     * the promoted members nor begin a higher epoch than theirs.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();
-    }
-
-    /** The records that make the node a group's only member; empty if it already is. */
-    private static Optional<GroupAppend> soleMemberRecords(
-            GroupId group, EngineKind engine, RecoveredState found, Members soleMember)
-            throws StartupException {
-        refuseHole(found);
-        Members now = members(found);
-        if (now.ids().equals(soleMember.ids()) && now.epoch() >= soleMember.epoch())
-            return Optional.empty();
-        NodeId self = soleMember.ids().first();
-        List<JournalRecord> records =
-                ForcedMembership.records(self, engine, found, soleMember, last(found).index() + 1);
-        return Optional.of(new GroupAppend(group, records));
     }
 
     /**
@@ -253,7 +229,7 @@ public final class SoleSurvivor {
         return skipped.isEmpty() ? found.base() : skipped.getLast();
     }
 
-    /** The members according to the newest entry that names them, anywhere in the log. */
+    /** The members in the log's newest membership entry, whether that is committed or not. */
     private static Members members(RecoveredState found) {
         Members members = found.members();
         for (Entry entry : found.skipped().memberships()) members = Members.of(entry);

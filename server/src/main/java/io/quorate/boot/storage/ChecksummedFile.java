@@ -1,5 +1,7 @@
 package io.quorate.boot.storage;
 
+import io.quorate.adapter.file.FileDisk;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -30,9 +31,8 @@ final class ChecksummedFile {
 
     private ChecksummedFile() {}
 
-    /** The content of a path. */
+    /** What a read of the file has found. */
     sealed interface Content {
-        /** There is no file. */
         record Missing() implements Content {}
 
         /** There is a text, but its checksum is wrong. */
@@ -45,7 +45,7 @@ final class ChecksummedFile {
     /** Replaces the file durably. When this returns, a power cut cannot undo it. */
     static void write(Path path, String text) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".new");
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text + checksumLine(text) + "\n");
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(withChecksum(text));
         try (var channel =
                 FileChannel.open(
                         temporary,
@@ -56,16 +56,7 @@ final class ChecksummedFile {
             channel.force(true);
         }
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory(path.toAbsolutePath().getParent());
-    }
-
-    /**
-     * Calls fsync on a directory, to make its changes durable: created, renamed and deleted files.
-     */
-    static void syncDirectory(Path directory) throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FileDisk.fsync(path.toAbsolutePath().getParent());
     }
 
     static Content read(Path path) throws IOException {
@@ -75,14 +66,11 @@ final class ChecksummedFile {
         } catch (NoSuchFileException none) {
             return new Content.Missing();
         }
-        Optional<String> text = bytes.length > BYTES_MAX ? Optional.empty() : decode(bytes);
-        if (text.isEmpty()) return new Content.Corrupt("");
-        int at = text.get().lastIndexOf(CHECKSUM_PREFIX);
-        if (at < 0) return new Content.Corrupt(text.get());
-        String body = text.get().substring(0, at);
-        return text.get().substring(at).equals(checksumLine(body) + "\n")
+        String text = bytes.length > BYTES_MAX ? "" : decode(bytes).orElse("");
+        String body = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM_PREFIX)));
+        return text.equals(withChecksum(body))
                 ? new Content.Valid(body)
-                : new Content.Corrupt(text.get());
+                : new Content.Corrupt(text);
     }
 
     /**
@@ -113,9 +101,9 @@ final class ChecksummedFile {
         }
     }
 
-    private static String checksumLine(String text) {
+    private static String withChecksum(String text) {
         var checksum = new CRC32C();
         checksum.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format(Locale.ROOT, "%s%08x", CHECKSUM_PREFIX, checksum.getValue());
+        return text + CHECKSUM_PREFIX + "%08x\n".formatted(checksum.getValue());
     }
 }

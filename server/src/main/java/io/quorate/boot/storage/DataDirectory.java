@@ -1,7 +1,9 @@
 package io.quorate.boot.storage;
 
+import io.quorate.adapter.file.FileDisk;
 import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.core.Bytes;
+import io.quorate.core.CloseGuard;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 
@@ -13,13 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * A node's open and locked data directory. It belongs to this node and this cluster, and no other
@@ -27,7 +25,7 @@ import java.util.TreeSet;
  *
  * <pre>
  *   lock       held while the directory is open
- *   identity   whose it is; written last when the directory is made, so that it proves the rest
+ *   identity   its node and cluster; written last, so it proves that the rest was created
  *   peers      the incarnations of the peers that this node met
  *   ties       which journal is its own, and whether the cluster has accepted the node
  *   journal/   the log
@@ -36,53 +34,32 @@ import java.util.TreeSet;
  *   promotion  its part in the promotion of a standby site, once there was one
  *   groups/    their state machines
  * </pre>
+ *
+ * @param warnings for the operator, one line each
  */
-public final class DataDirectory implements AutoCloseable {
+public record DataDirectory(
+        Path path,
+        DirectoryLock lock,
+        IdentityFile identity,
+        KnownPeers knownPeers,
+        FormatRaiser format,
+        List<String> warnings)
+        implements AutoCloseable {
 
     private static final String JOURNAL = "journal";
     private static final String STORE = "store";
 
     /**
-     * What a directory may contain before it becomes a data directory. A new ext4 file system has
-     * lost+found.
+     * The names that a directory may contain before it has an identity file. A new ext4 file system
+     * has lost+found.
      */
     private static final Set<String> BEFORE_IDENTITY =
-            new TreeSet<>(
-                    List.of(
-                            DirectoryLock.FILE,
-                            JOURNAL,
-                            STORE,
-                            IdentityFile.FILE + ".new",
-                            "lost+found"));
+            Set.of(DirectoryLock.FILE, JOURNAL, STORE, IdentityFile.FILE + ".new", "lost+found");
 
     private static final Set<PosixFilePermission> OWNER_ONLY =
             PosixFilePermissions.fromString("rwx------");
 
-    /** The index of the world-writable flag in a permission string such as rwxrwxrwx. */
-    private static final int OTHERS_WRITE = 7;
-
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    private final Path path;
-    private final FormatRaiser format;
-    private final DirectoryLock lock;
-    private final IdentityFile identity;
-    private final KnownPeers knownPeers;
-    private final List<String> warnings;
-
-    private DataDirectory(
-            Path path,
-            DirectoryLock lock,
-            IdentityFile identity,
-            KnownPeers knownPeers,
-            List<String> warnings) {
-        this.path = path;
-        this.format = new FormatRaiser(path);
-        this.lock = lock;
-        this.identity = identity;
-        this.knownPeers = knownPeers;
-        this.warnings = List.copyOf(warnings);
-    }
 
     /**
      * Opens a node's directory. Creates it if it is missing or empty.
@@ -92,24 +69,24 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(Path path, NodeId node, long clusterId, EngineKind engine)
             throws DataDirectoryException {
         try {
-            List<String> warnings = new ArrayList<>();
             createIfMissing(path);
             refuseForeign(path);
             DirectoryLock lock = DirectoryLock.acquire(path);
-            try {
-                restrictToOwner(path, warnings);
+            try (var guard = new CloseGuard(lock::close)) {
+                List<String> warnings = restrictToOwner(path).stream().toList();
                 IdentityFile identity = checkOrCreateIdentity(path, node, clusterId, engine);
                 KnownPeers peers = KnownPeers.read(path);
-                return new DataDirectory(path, lock, identity, peers, warnings);
-            } catch (IOException refused) {
-                lock.close();
-                throw refused;
+                var format = new FormatRaiser(path);
+                return guard.keep(new DataDirectory(path, lock, identity, peers, format, warnings));
             }
-        } catch (DataDirectoryException refused) {
-            throw refused;
         } catch (IOException failed) {
-            throw new DataDirectoryException(path, "cannot be read and written: " + failed, failed);
+            throw refusal(path, failed);
         }
+    }
+
+    private static DataDirectoryException refusal(Path path, IOException failed) {
+        if (failed instanceof DataDirectoryException refused) return refused;
+        return new DataDirectoryException(path, "cannot be read and written: " + failed, failed);
     }
 
     /** Writes the initial content of a new directory. */
@@ -121,7 +98,7 @@ public final class DataDirectory implements AutoCloseable {
      * Creates a node's directory with initial content. The directory must be empty or missing. If
      * writing the content fails, it is empty again.
      *
-     * @param restoreId the name of the initial content
+     * @param restoreId the id of the backup that the content comes from
      * @throws DataDirectoryException if it already holds a node's data, or this node must not use
      *     it
      * @throws IOException if writing the content fails
@@ -137,7 +114,7 @@ public final class DataDirectory implements AutoCloseable {
         createIfMissing(path);
         refuseForeign(path);
         try (var _ = DirectoryLock.acquire(path)) {
-            restrictToOwner(path, new ArrayList<>());
+            restrictToOwner(path);
             if (IdentityFile.read(path).isPresent()) {
                 throw new DataDirectoryException(
                         path,
@@ -159,34 +136,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * The cluster to which a directory belongs; empty if it holds no node's data yet.
-     *
-     * @throws DataDirectoryException if its identity cannot be read
-     */
-    public static OptionalLong clusterId(Path path) throws DataDirectoryException {
-        return identity(path)
-                .map(identity -> OptionalLong.of(identity.clusterId()))
-                .orElse(OptionalLong.empty());
-    }
-
-    /**
-     * The name of the backup from which a directory's cluster was restored; empty if there was
-     * none, or if the directory holds no node's data yet.
-     *
-     * @throws DataDirectoryException if its identity cannot be read
-     */
-    public static Optional<Bytes> restoreId(Path path) throws DataDirectoryException {
-        return identity(path).flatMap(IdentityFile::restoreId);
-    }
-
-    private static Optional<IdentityFile> identity(Path path) throws DataDirectoryException {
+    /** Reads a directory's identity without opening it; empty if it holds no node's data yet. */
+    public static Optional<IdentityFile> identityOf(Path path) throws DataDirectoryException {
         try {
             return IdentityFile.read(path);
-        } catch (DataDirectoryException refused) {
-            throw refused;
         } catch (IOException failed) {
-            throw new DataDirectoryException(path, "cannot be read and written: " + failed, failed);
+            throw refusal(path, failed);
         }
     }
 
@@ -198,60 +153,51 @@ public final class DataDirectory implements AutoCloseable {
         Path parent = path.toAbsolutePath().getParent();
         createIfMissing(parent);
         Files.createDirectory(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
-        ChecksummedFile.syncDirectory(parent);
+        FileDisk.fsync(parent);
     }
 
     /** Refuses a directory with unrelated files, such as a mistaken {@code --data-dir /home}. */
     private static void refuseForeign(Path path) throws IOException {
         if (Files.exists(path.resolve(IdentityFile.FILE))) return;
-        try (var files = Files.list(path)) {
-            Optional<String> foreignFile =
-                    files.map(file -> file.getFileName().toString())
-                            .filter(name -> !BEFORE_IDENTITY.contains(name))
-                            .findAny();
-            if (foreignFile.isEmpty()) return;
-            throw new DataDirectoryException(
-                    path,
-                    "holds files such as '"
-                            + foreignFile.get()
-                            + "' but no '"
-                            + IdentityFile.FILE
-                            + "', so it belongs to no node; choose an empty or a new directory");
+        try (var files = Files.newDirectoryStream(path)) {
+            for (Path file : files) {
+                if (BEFORE_IDENTITY.contains(file.getFileName().toString())) continue;
+                String why =
+                        "holds files such as '%s' but no '%s', so it belongs to no node; choose an"
+                                + " empty or a new directory";
+                throw new DataDirectoryException(
+                        path, why.formatted(file.getFileName(), IdentityFile.FILE));
+            }
         }
     }
 
     /**
      * Makes the directory accessible to its owner alone. If that fails, kvd refuses a directory
-     * that others can write to.
+     * that every user can write to.
+     *
+     * @return a warning, if the directory was open to others
      */
-    private static void restrictToOwner(Path path, List<String> warnings) throws IOException {
-        Set<PosixFilePermission> open = EnumSet.copyOf(Files.getPosixFilePermissions(path));
-        if (!open.retainAll(OWNER_ONLY)) return;
-        String found = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    private static Optional<String> restrictToOwner(Path path) throws IOException {
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
+        if (OWNER_ONLY.containsAll(permissions)) return Optional.empty();
+        String found = PosixFilePermissions.toString(permissions);
         try {
             Files.setPosixFilePermissions(path, OWNER_ONLY);
-            warnings.add(
-                    "other users could read or change data directory "
-                            + path
-                            + " ("
-                            + found
-                            + "); kvd has closed it to them");
+            String warning =
+                    "other users could read or change data directory %s (%s); kvd has closed it to"
+                            + " them";
+            return Optional.of(warning.formatted(path, found));
         } catch (IOException notOurs) {
-            if (found.charAt(OTHERS_WRITE) != 'w') {
-                restrictSubdirectories(path);
-                warnings.add(
-                        "data directory "
-                                + path
-                                + " is open to others ("
-                                + found
-                                + ") and belongs to another user, so kvd cannot close it; its"
-                                + " contents are closed to others");
-                return;
+            if (permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
+                String why =
+                        "can be changed by every user (" + found + "), and kvd cannot forbid that";
+                throw new DataDirectoryException(path, why, notOurs);
             }
-            throw new DataDirectoryException(
-                    path,
-                    "can be changed by every user (" + found + "), and kvd cannot forbid that",
-                    notOurs);
+            restrictSubdirectories(path);
+            String warning =
+                    "data directory %s is open to others (%s) and belongs to another user, so kvd"
+                            + " cannot close it; its contents are closed to others";
+            return Optional.of(warning.formatted(path, found));
         }
     }
 
@@ -282,31 +228,13 @@ public final class DataDirectory implements AutoCloseable {
             return identity;
         }
         IdentityFile identity = found.get();
-        if (!identity.node().equals(node)) {
-            throw new DataDirectoryException(
-                    path, "belongs to node " + identity.node() + ", and this is node " + node);
-        }
-        if (identity.clusterId() != clusterId) {
-            throw new DataDirectoryException(
-                    path,
-                    String.format(
-                            "belongs to cluster %016x, and this is cluster %016x: --initial-cluster"
-                                    + " or --cluster-name is not the same as when kvd created the"
-                                    + " directory. For members with new addresses, leave both as"
-                                    + " they were, and add --moved-to. A node that began alone"
-                                    + " without the list needs --initial-cluster"
-                                    + " %s=FIRST-PEER-ADDRESS",
-                            identity.clusterId(), clusterId, node));
-        }
-        identity.requireEngine(path, engine);
+        identity.requireOwner(path, node, clusterId, engine);
         for (String part : List.of(JOURNAL, STORE)) {
             if (Files.isDirectory(path.resolve(part))) continue;
-            throw new DataDirectoryException(
-                    path,
-                    "its '"
-                            + part
-                            + "' is missing, and a node must not take part without the votes that"
-                            + " it has given");
+            String why =
+                    "its '%s' is missing, and a node must not take part without the votes that it"
+                            + " has given";
+            throw new DataDirectoryException(path, why.formatted(part));
         }
         return identity;
     }
@@ -321,16 +249,12 @@ public final class DataDirectory implements AutoCloseable {
             try (var files = Files.list(directory)) {
                 if (files.findAny().isEmpty()) continue;
             }
-            throw new DataDirectoryException(
-                    path,
-                    "holds a '"
-                            + part
-                            + "' but its '"
-                            + IdentityFile.FILE
-                            + "' is missing; if a restore was interrupted, empty the directory and"
-                            + " restore again");
+            String why =
+                    "holds a '%s' but its '%s' is missing; if a restore was interrupted, empty the"
+                            + " directory and restore again";
+            throw new DataDirectoryException(path, why.formatted(part, IdentityFile.FILE));
         }
-        ChecksummedFile.syncDirectory(path);
+        FileDisk.fsync(path);
     }
 
     private static long newIncarnation() {
@@ -338,26 +262,16 @@ public final class DataDirectory implements AutoCloseable {
         return drawn == 0 ? 1 : drawn;
     }
 
-    /** Makes all older releases refuse the directory. */
+    /** Raises the format in the identity file, so that all older releases refuse the directory. */
     public void raiseFormatToNewest() throws IOException {
         IdentityFile.raiseFormat(path, IdentityFile.FORMAT);
     }
 
-    public FormatRaiser format() {
-        return format;
-    }
-
-    /** The path of the directory. */
-    public Path path() {
-        return path;
-    }
-
-    /** The directory of the journal. */
     public Path journal() {
         return path.resolve(JOURNAL);
     }
 
-    /** The directory of the state machine. */
+    /** The directory of group 1's state machine. */
     public Path store() {
         return path.resolve(STORE);
     }
@@ -367,17 +281,6 @@ public final class DataDirectory implements AutoCloseable {
         return identity.incarnation();
     }
 
-    /** The disk ids (incarnations) of the peers that this node has met. */
-    public KnownPeers knownPeers() {
-        return knownPeers;
-    }
-
-    /** Warnings for the operator, one line each. */
-    public List<String> warnings() {
-        return warnings;
-    }
-
-    /** Releases the lock. */
     @Override
     public void close() throws IOException {
         format.close();

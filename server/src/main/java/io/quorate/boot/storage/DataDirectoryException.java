@@ -15,4 +15,10 @@ public final class DataDirectoryException extends IOException {
     DataDirectoryException(Path directory, String why, Throwable cause) {
         super("data directory " + directory + ": " + why, cause);
     }
+
+    /** The exception for a corrupt file, with what kvd cannot do without it. */
+    static DataDirectoryException corruptFile(Path directory, String file, String consequence) {
+        return new DataDirectoryException(
+                directory, "its file '" + file + "' is damaged, " + consequence);
+    }
 }

@@ -15,17 +15,9 @@ import java.nio.file.StandardOpenOption;
  * this JVM must not even open the file. A lock on the directory itself stops that node first,
  * because the JVM refuses overlapping locks, whichever class loader asks.
  */
-final class DirectoryLock implements Closeable {
+record DirectoryLock(FileChannel directory, FileChannel file) implements Closeable {
 
     static final String FILE = "lock";
-
-    private final FileChannel directory;
-    private final FileChannel file;
-
-    private DirectoryLock(FileChannel directory, FileChannel file) {
-        this.directory = directory;
-        this.file = file;
-    }
 
     /**
      * @throws DataDirectoryException if another node holds the lock

@@ -15,9 +15,7 @@ import java.util.regex.Pattern;
  */
 public record FileDescriptorBudget(long limit) {
 
-    /**
-     * Reserved for jars, the journal, peers, snapshots, and files that are open only for a moment.
-     */
+    /** The descriptors kept for jars, the journal, peers, snapshots and briefly opened files. */
     static final int RESERVED = 128;
 
     private static final int STORE_FILES_MAX = 8_192;
@@ -52,7 +50,7 @@ public record FileDescriptorBudget(long limit) {
         return share(limit / HTTP_DIVISOR, HTTP_CONNECTIONS_MAX);
     }
 
-    /** The open-file limit that this number of stores shares. */
+    /** How many files all stores together may keep open, given their number. */
     public int storeFiles(int stores) {
         long needed = Math.min((long) stores * RocksLimits.STORE_FILES_USUAL, storeFilesMax());
         return share(Math.max(limit / STORE_DIVISOR, needed), STORE_FILES_MAX);
@@ -63,13 +61,16 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The number of stores at which this node stops the cluster from creating more. */
+    /** The number of stores at which this node makes the cluster refuse new groups and rings. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
     }
 
-    /** The most stores that this node opens, should the cluster exceed the creation limit. */
+    /**
+     * The most stores that this node opens. It exceeds {@link #storesCreatedMax}, because the
+     * cluster may already have more groups than this node would let it create.
+     */
     public int storesOpenedMax() {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);
     }

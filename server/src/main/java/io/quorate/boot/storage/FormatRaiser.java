@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Raises the format in the file {@code identity} when the cluster's version has risen, so that an
- * older release refuses the directory with a message. The loop calls it, and a thread of its own
- * writes.
+ * older release refuses the directory with a message. The event loop calls this class, and a
+ * background thread writes the file.
  */
 public final class FormatRaiser implements AutoCloseable {
 
@@ -53,7 +53,7 @@ public final class FormatRaiser implements AutoCloseable {
         }
     }
 
-    /** Writes no more, because the directory's lock is about to be released. */
+    /** Stops further writes, because the lock on the data directory is about to be released. */
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -56,7 +56,7 @@ public record GroupStorage<S>(
     public record Opener(
             KvdConfig config, ResourceBudgets budgets, StoreListener listener, LogSource log) {
 
-        /** A state, and where its log continues. */
+        /** A loaded state, with its last applied entry and its members. */
         private record Loaded<S>(S state, LogId applied, Members members) {}
 
         private interface Loader<S> {

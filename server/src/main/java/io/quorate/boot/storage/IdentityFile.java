@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * @param engine the engine of group 1, recorded because neither engine can continue the other's log
  * @param restoreId the id of the backup that the cluster was restored from, if any
  */
-record IdentityFile(
+public record IdentityFile(
         long clusterId,
         NodeId node,
         long incarnation,
@@ -37,8 +37,8 @@ record IdentityFile(
     /** The layout of a directory with one group under Raft, which every version reads. */
     private static final int FIRST_FORMAT = 1;
 
-    /** The layout with another engine, more groups or zones. Versions without those refuse it. */
-    private static final int FORMAT_WITH_GROUPS = 2;
+    /** The format of a directory with Paxos, several groups or zones. Older releases refuse it. */
+    static final int FORMAT_WITH_GROUPS = 2;
 
     /** The newest format that this release reads. */
     static final int FORMAT = formatOf(ClusterVersion.NEWEST);
@@ -69,14 +69,9 @@ record IdentityFile(
     }
 
     /**
-     * Raises the format, so that releases without groups refuse the directory. Does nothing if it
-     * has no identity file yet.
+     * Raises the directory's format, so that older releases refuse it. Does nothing if the
+     * directory has no identity file yet. Thread-safe.
      */
-    static void raiseFormat(Path directory) throws IOException {
-        raiseFormat(directory, FORMAT_WITH_GROUPS);
-    }
-
-    /** Raises the directory's format, so that older releases refuse it. Thread-safe. */
     static void raiseFormat(Path directory, int format) throws IOException {
         synchronized (WRITING) {
             Optional<IdentityFile> identity = read(directory);
@@ -98,85 +93,77 @@ record IdentityFile(
                 : FORMAT_WITH_GROUPS + clusterVersion - ClusterVersion.WITH_SITES;
     }
 
-    /** Refuses the directory to a node with another engine. */
-    void requireEngine(Path directory, EngineKind wanted) throws DataDirectoryException {
+    /** Refuses the directory to another node, another cluster or another engine. */
+    void requireOwner(Path directory, NodeId self, long cluster, EngineKind wanted)
+            throws DataDirectoryException {
+        if (!node.equals(self))
+            throw new DataDirectoryException(
+                    directory, "belongs to node " + node + ", and this is node " + self);
+        if (clusterId != cluster) {
+            String why =
+                    "belongs to cluster %016x, and this is cluster %016x: --initial-cluster or"
+                            + " --cluster-name is not the same as when kvd created the directory."
+                            + " For members with new addresses, leave both as they were, and add"
+                            + " --moved-to. A node that began alone without the list needs"
+                            + " --initial-cluster %s=FIRST-PEER-ADDRESS";
+            throw new DataDirectoryException(directory, why.formatted(clusterId, cluster, self));
+        }
         if (wanted == engine) return;
-        throw new DataDirectoryException(
-                directory,
-                "was made with --engine "
-                        + engine.word()
-                        + ", and this node has --engine "
-                        + wanted.word()
-                        + "; to change the engine, restore a snapshot into a new cluster");
+        String why =
+                "was made with --engine %s, and this node has --engine %s; to change the engine,"
+                        + " restore a snapshot into a new cluster";
+        throw new DataDirectoryException(directory, why.formatted(engine.word(), wanted.word()));
     }
 
     private void write(Path directory, int format) throws IOException {
-        ChecksummedFile.write(
-                directory.resolve(FILE),
-                String.format(
-                        Locale.ROOT,
-                        """
-                        quorate data directory, format %d
-                        cluster-id: %016x
-                        node-id: %s
-                        incarnation: %016x
-                        %s%s\
-                        """,
-                        format,
-                        clusterId,
-                        node,
-                        incarnation,
-                        restoreId
-                                .map(name -> "restored: " + ContentHash.hex(name) + "\n")
-                                .orElse(""),
-                        format == FIRST_FORMAT ? "" : "engine: " + engine.word() + "\n"));
+        String text =
+                """
+                quorate data directory, format %s
+                cluster-id: %016x
+                node-id: %s
+                incarnation: %016x
+                """
+                        .formatted(format, clusterId, node, incarnation);
+        if (restoreId.isPresent()) text += "restored: " + ContentHash.hex(restoreId.get()) + "\n";
+        if (format != FIRST_FORMAT) text += "engine: " + engine.word() + "\n";
+        ChecksummedFile.write(directory.resolve(FILE), text);
     }
 
     /** Reads a directory's identity; empty if it has none yet. */
     static Optional<IdentityFile> read(Path directory) throws IOException {
         return switch (ChecksummedFile.read(directory.resolve(FILE))) {
             case Content.Missing _ -> Optional.empty();
-            case Content.Corrupt invalid -> {
-                refuseNewer(directory, invalid.text());
+            case Content.Corrupt(String text) -> {
+                refuseNewer(directory, text);
                 throw corrupt(directory);
             }
-            case Content.Valid valid -> {
-                refuseNewer(directory, valid.text());
-                Matcher body = BODY.matcher(valid.text());
-                if (!body.matches() || !NodeId.isValid(body.group(2))) throw corrupt(directory);
-                EngineKind engine =
-                        body.group(5) == null
-                                ? EngineKind.RAFT
-                                : EngineKind.named(body.group(5))
-                                        .orElseThrow(() -> corrupt(directory));
-                yield Optional.of(
-                        new IdentityFile(
-                                Long.parseUnsignedLong(body.group(1), 16),
-                                new NodeId(body.group(2)),
-                                Long.parseUnsignedLong(body.group(3), 16),
-                                engine,
-                                Optional.ofNullable(body.group(4))
-                                        .map(HexFormat.of()::parseHex)
-                                        .map(Bytes::wrap)));
-            }
+            case Content.Valid(String text) -> Optional.of(parse(directory, text));
         };
+    }
+
+    private static IdentityFile parse(Path directory, String text) throws DataDirectoryException {
+        refuseNewer(directory, text);
+        Matcher body = BODY.matcher(text);
+        if (!body.matches() || !NodeId.isValid(body.group(2))) throw corrupt(directory);
+        String engine = Objects.requireNonNullElse(body.group(5), EngineKind.RAFT.word());
+        return new IdentityFile(
+                Long.parseUnsignedLong(body.group(1), 16),
+                new NodeId(body.group(2)),
+                Long.parseUnsignedLong(body.group(3), 16),
+                EngineKind.named(engine).orElseThrow(() -> corrupt(directory)),
+                Optional.ofNullable(body.group(4)).map(HexFormat.of()::parseHex).map(Bytes::wrap));
     }
 
     /** Refuses a newer format, even with a bad checksum: that format may use another checksum. */
     private static void refuseNewer(Path directory, String text) throws DataDirectoryException {
         Matcher format = FORMAT_LINE.matcher(text);
         if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;
-        throw new DataDirectoryException(
-                directory,
-                "has format "
-                        + format.group(1)
-                        + " of a later version; this version reads up to format "
-                        + FORMAT);
+        String why = "has format %s of a later version; this version reads up to format %s";
+        throw new DataDirectoryException(directory, why.formatted(format.group(1), FORMAT));
     }
 
     private static DataDirectoryException corrupt(Path directory) {
-        return new DataDirectoryException(
-                directory,
-                "its file '" + FILE + "' is damaged, so kvd cannot tell which node it belongs to");
+        String consequence = "so kvd cannot tell which node it belongs to";
+        return DataDirectoryException.corruptFile(directory, FILE, consequence);
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.replica.node.DataDirStatus;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,19 +26,15 @@ public record JournalBinding(long journal, DataDirStatus status) {
             Pattern.compile("journal: ([0-9a-f]{16})\nfooting: (\\S+)(?: by (\\S+))?\n");
 
     public void write(Path directory) throws IOException {
+        String word =
+                switch (status) {
+                    case DataDirStatus.Confirmed _ -> "sure";
+                    case DataDirStatus.New _ -> "new";
+                    case DataDirStatus.Unconfirmed _ -> "unconfirmed";
+                    case DataDirStatus.Refused(NodeId by) -> "refused by " + by;
+                };
         ChecksummedFile.write(
-                directory.resolve(FILE),
-                String.format(
-                        Locale.ROOT, "journal: %016x\nfooting: %s\n", journal, statusText(status)));
-    }
-
-    private static String statusText(DataDirStatus status) {
-        return switch (status) {
-            case DataDirStatus.Confirmed _ -> "sure";
-            case DataDirStatus.New _ -> "new";
-            case DataDirStatus.Unconfirmed _ -> "unconfirmed";
-            case DataDirStatus.Refused(NodeId by) -> "refused by " + by;
-        };
+                directory.resolve(FILE), "journal: %016x\nfooting: %s\n".formatted(journal, word));
     }
 
     public static Optional<JournalBinding> read(Path directory) throws IOException {
@@ -51,26 +46,21 @@ public record JournalBinding(long journal, DataDirStatus status) {
         long journal = Long.parseUnsignedLong(parts.group(1), 16);
         Optional<NodeId> by =
                 Optional.ofNullable(parts.group(3)).filter(NodeId::isValid).map(NodeId::new);
-        return Optional.of(new JournalBinding(journal, status(directory, parts.group(2), by)));
-    }
-
-    private static DataDirStatus status(Path directory, String statusText, Optional<NodeId> by)
-            throws DataDirectoryException {
-        return switch (statusText) {
-            case "sure" -> new DataDirStatus.Confirmed();
-            case "new" -> new DataDirStatus.New();
-            case "unconfirmed" -> new DataDirStatus.Unconfirmed();
-            case "refused" -> new DataDirStatus.Refused(by.orElseThrow(() -> corrupt(directory)));
-            default -> throw corrupt(directory);
-        };
+        DataDirStatus status =
+                switch (parts.group(2)) {
+                    case "sure" -> new DataDirStatus.Confirmed();
+                    case "new" -> new DataDirStatus.New();
+                    case "unconfirmed" -> new DataDirStatus.Unconfirmed();
+                    case "refused" ->
+                            new DataDirStatus.Refused(by.orElseThrow(() -> corrupt(directory)));
+                    default -> throw corrupt(directory);
+                };
+        return Optional.of(new JournalBinding(journal, status));
     }
 
     private static DataDirectoryException corrupt(Path directory) {
-        return new DataDirectoryException(
-                directory,
-                "its file '"
-                        + FILE
-                        + "' is damaged, and without it kvd cannot check that the journal belongs"
-                        + " to this node");
+        String consequence =
+                "and without it kvd cannot check that the journal belongs to this node";
+        return DataDirectoryException.corruptFile(directory, FILE, consequence);
     }
 }

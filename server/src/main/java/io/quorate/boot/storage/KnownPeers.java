@@ -6,10 +6,8 @@ import io.quorate.core.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +16,7 @@ import java.util.regex.Pattern;
  * Durably remembers the disk id (incarnation) of each peer that this node has ever met. A peer with
  * another id has lost its disk, and with it its votes, so it must not take part.
  *
- * <p>Safe to share between threads; {@link #record} blocks on the disk.
+ * <p>Safe to share between threads; {@link #register} blocks on the disk.
  */
 public final class KnownPeers {
 
@@ -56,17 +54,10 @@ public final class KnownPeers {
         return new KnownPeers(file, incarnations);
     }
 
-    private static String line(NodeId peer, long incarnation) {
-        return String.format(Locale.ROOT, "%s %016x\n", peer, incarnation);
-    }
-
     private static DataDirectoryException corrupt(Path directory) {
-        return new DataDirectoryException(
-                directory,
-                "its file '"
-                        + FILE
-                        + "' is damaged, and without it this node cannot notice a member that has"
-                        + " lost its disk");
+        String consequence =
+                "and without it this node cannot notice a member that has lost its disk";
+        return DataDirectoryException.corruptFile(directory, FILE, consequence);
     }
 
     /** Whether this node has never met a peer. */
@@ -74,57 +65,29 @@ public final class KnownPeers {
         return incarnations.isEmpty();
     }
 
-    /** The disk id that a peer had when it was first met; empty if the peer is unknown. */
-    public synchronized OptionalLong incarnationOf(NodeId peer) {
-        Long incarnation = incarnations.get(peer);
-        return incarnation == null ? OptionalLong.empty() : OptionalLong.of(incarnation);
-    }
-
     /**
-     * Checks a peer's disk id at its handshake, and durably records that of a new peer.
+     * Checks a peer's disk id at its handshake. The id of a new peer is durable when this returns.
      *
-     * @return the recorded id if this one differs
-     * @throws UncheckedIOException if a new peer could not be written
+     * @return the recorded id, if it differs from the given one
+     * @throws UncheckedIOException if a new peer could not be written; it is then still unknown
+     * @throws IllegalStateException if the peer is new, and {@link #PEERS_MAX} peers are known
      */
-    public Optional<Long> register(NodeId peer, long incarnation) {
-        OptionalLong before = incarnationOf(peer);
-        if (before.isPresent()) {
-            long met = before.getAsLong();
-            return met == incarnation ? Optional.empty() : Optional.of(met);
-        }
-        try {
-            record(peer, incarnation);
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot remember peer " + peer, e);
-        }
-    }
-
-    /**
-     * Remembers a peer durably. When this returns, a power cut cannot undo it. Does nothing if the
-     * peer is known with the same data directory.
-     *
-     * @throws IOException if it could not be written; the peer is then still unknown
-     * @throws IllegalArgumentException if the peer is known with another data directory
-     * @throws IllegalStateException if {@link #PEERS_MAX} peers are known
-     */
-    public synchronized void record(NodeId peer, long incarnation) throws IOException {
+    public synchronized Optional<Long> register(NodeId peer, long incarnation) {
         Long known = incarnations.get(peer);
-        if (known != null && known == incarnation) return;
-        if (known != null) {
-            throw new IllegalArgumentException(
-                    String.format(
-                            "%s is known in incarnation %016x, not %016x",
-                            peer, known, incarnation));
-        }
+        if (known != null) return known == incarnation ? Optional.empty() : Optional.of(known);
         if (incarnations.size() >= PEERS_MAX) {
             throw new IllegalStateException("more than " + PEERS_MAX + " peers");
         }
         Map<NodeId, Long> next = new TreeMap<>(incarnations);
         next.put(peer, incarnation);
         var text = new StringBuilder();
-        next.forEach((id, drawn) -> text.append(line(id, drawn)));
-        ChecksummedFile.write(file, text.toString());
+        next.forEach((id, diskId) -> text.append("%s %016x\n".formatted(id, diskId)));
+        try {
+            ChecksummedFile.write(file, text.toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot remember peer " + peer, e);
+        }
         incarnations.put(peer, incarnation);
+        return Optional.empty();
     }
 }

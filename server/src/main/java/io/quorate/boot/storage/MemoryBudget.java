@@ -5,7 +5,6 @@ import io.quorate.call.memory.CallMemory;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.row.LatestCache;
-import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.snapshot.SnapshotLimits;
 import io.quorate.replica.watch.WatchLimits;
 
@@ -28,7 +27,9 @@ public record MemoryBudget(long heapLimit, long directLimit) {
      */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
-    /** The base heap budget. A node without groups uses 12 MiB, not counting its cache. */
+    /**
+     * The heap that a node needs before any group: 12 MiB were measured, not counting the cache.
+     */
     private static final long RUNTIME_BYTES = 16 * MIB;
 
     /** The heap budget for each group or ring. An idle group uses 120 KiB, a ring 40 KiB. */
@@ -37,7 +38,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     /** The heap that one lease or registered client takes: two map entries and their records. */
     private static final long LEASE_BYTES = 170;
 
-    /** Leases and registered clients may take 1/11 of the heap. */
+    /** Leases and registered clients together may take the heap size divided by this. */
     private static final int LEASE_HEAP_DIVISOR = 11;
 
     /** Snapshot chunks may take a tenth of the direct memory. */
@@ -59,7 +60,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 Math.min(all.directLimit, FULL_DIRECT_BYTES));
     }
 
-    /** New budgets for the calls of clients. */
+    /** Creates the memory limits for clients' requests and responses. */
     public CallMemory newCallMemory() {
         return CallMemory.within(heapLimit, directLimit);
     }
@@ -80,7 +81,10 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return scaled(16 * MIB);
     }
 
-    /** The budget for entries in flight to each member; they also count as unapplied or cached. */
+    /**
+     * The budget for log entries in flight to each member. It takes no extra heap, because these
+     * entries are already counted as unapplied or cached.
+     */
     long inflightBytes() {
         return 8 * MIB;
     }
@@ -132,14 +136,6 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 + BudgetShare.heldMax(ofRings, rings);
     }
 
-    /** The counterpart of the heap calculation above, for direct (off-heap) memory. */
-    long directBytes(int members, int stores) {
-        long responses = CallMemory.bufferBytesMax(directLimit) * 3 / 2; // with early requests
-        long links = (members - 1) * GrpcPeers.LINK_BYTES_MAX;
-        long journal = 2L * NodeStorage.BATCH_BYTES_MAX;
-        return responses + links + journal + (long) stores * SnapshotLimits.defaults().chunkBytes();
-    }
-
     /** How many groups and rings fit into the heap, in any mix. At least 1, for group 1. */
     int storesInHeap() {
         int stores = 1;
@@ -152,7 +148,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 .allMatch(rings -> heapBytes(stores - rings, rings) <= heapLimit);
     }
 
-    /** The counterpart of the heap calculation above, for direct (off-heap) memory. */
+    /** How many groups and rings fit into direct memory, with one snapshot chunk for each. */
     int storesInDirectMemory() {
         long chunks = directLimit / CHUNKS_DIVISOR / SnapshotLimits.defaults().chunkBytes();
         return Math.clamp(chunks, 1, Integer.MAX_VALUE);

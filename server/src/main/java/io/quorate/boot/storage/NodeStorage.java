@@ -22,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -67,19 +68,13 @@ public record NodeStorage(
      */
     public static NodeStorage open(KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws StartupException {
-        DataDirectory directory;
         try {
-            directory =
-                    DataDirectory.open(
-                            config.node().dataDir(),
-                            config.id(),
-                            config.cluster().id(),
-                            config.consensus().engine());
-        } catch (DataDirectoryException refused) {
-            throw new StartupException(refused.getMessage(), refused);
-        }
-        try (var guard = new CloseGuard(directory::close)) {
-            return guard.keep(open(directory, config, memory, listener));
+            Path path = config.node().dataDir();
+            EngineKind engine = config.consensus().engine();
+            var directory = DataDirectory.open(path, config.id(), config.cluster().id(), engine);
+            try (var guard = new CloseGuard(directory::close)) {
+                return guard.keep(open(directory, config, memory, listener));
+            }
         } catch (JournalCorruptException | JournalVersionException | IOException refused) {
             throw new StartupException(refused.getMessage(), refused);
         }
@@ -90,7 +85,7 @@ public record NodeStorage(
             throws IOException, JournalCorruptException, JournalVersionException {
         // Fsync first: an earlier process may have crashed after replacing the roster file (the
         // list of groups), before the rename was durable.
-        ChecksummedFile.syncDirectory(directory.path());
+        FileDisk.fsync(directory.path());
         Optional<JournalBinding> known = JournalBinding.read(directory.path());
         RosterFile roster = RosterFile.read(directory.path());
         PromotionState promotion = PromotionFile.read(directory.path());

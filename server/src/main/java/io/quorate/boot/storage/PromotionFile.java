@@ -1,5 +1,6 @@
 package io.quorate.boot.storage;
 
+import io.quorate.adapter.file.FileDisk;
 import io.quorate.core.Bytes;
 import io.quorate.replica.standby.PromotionState;
 import io.quorate.replica.standby.StandbyCodec;
@@ -29,9 +30,11 @@ public final class PromotionFile {
         ChecksummedFile.write(dataDir.resolve(FILE), "state: " + encoded + "\n");
     }
 
-    /** Durably deletes the file, which unfreezes or unfences the node. */
+    /**
+     * Durably deletes the file, so that no site promotion keeps this node from serving any more.
+     */
     public static void delete(Path dataDir) throws IOException {
-        if (Files.deleteIfExists(dataDir.resolve(FILE))) ChecksummedFile.syncDirectory(dataDir);
+        if (Files.deleteIfExists(dataDir.resolve(FILE))) FileDisk.fsync(dataDir);
     }
 
     /**
@@ -46,11 +49,7 @@ public final class PromotionFile {
     }
 
     private static DataDirectoryException corrupt(Path dataDir) {
-        return new DataDirectoryException(
-                dataDir,
-                "its file '"
-                        + FILE
-                        + "' is damaged, and without it kvd cannot tell whether"
-                        + " this node is frozen or fenced");
+        String consequence = "and without it kvd cannot tell whether this node is frozen or fenced";
+        return DataDirectoryException.corruptFile(dataDir, FILE, consequence);
     }
 }

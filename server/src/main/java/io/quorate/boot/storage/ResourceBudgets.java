@@ -1,7 +1,6 @@
 package io.quorate.boot.storage;
 
 import io.quorate.adapter.rocks.RocksBudget;
-import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.PeerBudgetShares;
@@ -38,9 +37,6 @@ public record ResourceBudgets(
         RingMemory rings,
         FileDescriptorBudget descriptors,
         StoreCapacity capacity) {
-
-    /** The thread budget of the JVM and the node, excluding stores. An idle node has 27. */
-    private static final int OWN_THREADS = 64;
 
     static ResourceBudgets of(KvdConfig config, MemoryBudget memory) {
         KvdConfig.Storage storage = config.storage();
@@ -84,10 +80,5 @@ public record ResourceBudgets(
                         StoreCapacity.byDirectMemory(memory.storesInDirectMemory()))
                 .min(Comparator.comparingInt(StoreCapacity::stores))
                 .orElseThrow();
-    }
-
-    /** The most threads. Each store has one while it flushes or works on a snapshot. */
-    static int threads(int stores) {
-        return OWN_THREADS + RocksLimits.COMPACTION_THREADS + stores;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.boot.storage;
 
+import io.quorate.adapter.file.FileDisk;
 import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Route;
@@ -43,12 +44,13 @@ public record RosterFile(Directory directory, long epoch) {
     /** Opens a group's state directory, and fsyncs its parent in case its creator crashed. */
     public static FileStateDisk openStates(Path statePath) throws IOException {
         FileStateDisk opened = FileStateDisk.open(statePath);
-        ChecksummedFile.syncDirectory(statePath.toAbsolutePath().getParent());
+        FileDisk.fsync(statePath.toAbsolutePath().getParent());
         return opened;
     }
 
     public void write(Path dataDir) throws IOException {
-        if (!Files.exists(dataDir.resolve(FILE))) IdentityFile.raiseFormat(dataDir);
+        if (!Files.exists(dataDir.resolve(FILE)))
+            IdentityFile.raiseFormat(dataDir, IdentityFile.FORMAT_WITH_GROUPS);
         String encoded = HexFormat.of().formatHex(directory.encode().toArray());
         ChecksummedFile.write(
                 dataDir.resolve(FILE), "epoch: " + epoch + "\ndirectory: " + encoded + "\n");
@@ -74,12 +76,12 @@ public record RosterFile(Directory directory, long epoch) {
         return new RosterFile(Directory.decode(encoded), Long.parseLong(parts.group(1)));
     }
 
-    /** The groups that have ended, and still have files. */
+    /** The deleted groups whose files are still on the disk. */
     public List<GroupId> endedOnDisk(Path dataDir) throws IOException {
         return onDisk(dataDir).stream().filter(directory::hasEnded).toList();
     }
 
-    /** Deletes the states of a group. They must be closed. */
+    /** Deletes a group's directory. Its stores must be closed. */
     public static void delete(Path dataDir, GroupId group) throws IOException {
         FileStateDisk.open(dataDir.resolve(GROUPS))
                 .deleteDirectory(Integer.toString(group.value()));
@@ -96,11 +98,9 @@ public record RosterFile(Directory directory, long epoch) {
     }
 
     private static DataDirectoryException corrupt(Path dataDir) {
-        return new DataDirectoryException(
-                dataDir,
-                "its file '"
-                        + FILE
-                        + "' is damaged, missing or too old, and without it kvd cannot tell"
-                        + " in which groups this node has voted");
+        String consequence =
+                "missing or too old, and without it kvd cannot tell in which groups this node has"
+                        + " voted";
+        return DataDirectoryException.corruptFile(dataDir, FILE, consequence);
     }
 }

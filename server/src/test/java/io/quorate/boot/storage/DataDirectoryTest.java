@@ -21,7 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 @Isolated
@@ -61,7 +61,7 @@ class DataDirectoryTest {
         try {
             Locale.setDefault(Locale.forLanguageTag("ar-EG-u-nu-arab"));
             try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
-                made.knownPeers().record(N2, 1);
+                made.knownPeers().register(N2, 1);
             }
             DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         } finally {
@@ -250,14 +250,14 @@ class DataDirectoryTest {
     @Test
     void peersAreRememberedInTheirIncarnation() throws IOException {
         try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
-            assertEquals(OptionalLong.empty(), made.knownPeers().incarnationOf(N2));
-            made.knownPeers().record(N2, -7);
-            made.knownPeers().record(N2, -7);
-            made.knownPeers().record(new NodeId("n3"), 8);
+            assertTrue(made.knownPeers().isEmpty());
+            assertEquals(Optional.empty(), made.knownPeers().register(N2, -7));
+            assertEquals(Optional.empty(), made.knownPeers().register(N2, -7));
+            made.knownPeers().register(new NodeId("n3"), 8);
         }
         try (var again = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
-            assertEquals(OptionalLong.of(-7), again.knownPeers().incarnationOf(N2));
-            assertEquals(OptionalLong.of(8), again.knownPeers().incarnationOf(new NodeId("n3")));
+            assertEquals(Optional.of(-7L), again.knownPeers().register(N2, 1));
+            assertEquals(Optional.of(8L), again.knownPeers().register(new NodeId("n3"), 1));
         }
     }
 
@@ -265,16 +265,16 @@ class DataDirectoryTest {
     void aPeerIsNeverRewrittenToAnotherIncarnation() throws IOException {
         try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             KnownPeers peers = made.knownPeers();
-            peers.record(N2, 1);
-            assertThrows(IllegalArgumentException.class, () -> peers.record(N2, 2));
-            assertEquals(OptionalLong.of(1), peers.incarnationOf(N2));
+            peers.register(N2, 1);
+            assertEquals(Optional.of(1L), peers.register(N2, 2));
+            assertEquals(Optional.empty(), peers.register(N2, 1));
         }
     }
 
     @Test
     void aDamagedListOfPeersIsRefused() throws IOException {
         try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
-            made.knownPeers().record(N2, 1);
+            made.knownPeers().register(N2, 1);
         }
         Path peers = path.resolve("peers");
         Files.writeString(peers, Files.readString(peers).replace("n2", "n3"));

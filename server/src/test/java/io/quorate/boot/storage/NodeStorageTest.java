@@ -79,7 +79,7 @@ final class NodeStorageTest {
 
     /** Votes, acknowledges three entries, and has met n2. */
     private static void takePart(NodeStorage storage) throws IOException {
-        storage.directory().knownPeers().record(N2, 7);
+        storage.directory().knownPeers().register(N2, 7);
         List<Entry> entries = List.of(Entry.noOp(4, 1), Entry.noOp(4, 2), Entry.noOp(4, 3));
         storage.journal()
                 .write(

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.rocks.RocksLimits;
+import io.quorate.call.memory.CallMemory;
 import io.quorate.core.command.Limits;
 import io.quorate.core.directory.Directory;
+import io.quorate.peer.GrpcPeers;
 import io.quorate.peer.StoreCapacity;
+import io.quorate.replica.snapshot.SnapshotLimits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +25,9 @@ import java.util.regex.Pattern;
 class ResourceBudgetsTest {
 
     private static final int STORES = 1 + Directory.LOCATIONS_MAX;
+
+    /** The thread budget of the JVM and the node, excluding stores. An idle node has 27. */
+    private static final int OWN_THREADS = 64;
 
     private static long shipped(String file, String pattern) throws IOException {
         var found = Pattern.compile(pattern).matcher(Files.readString(Path.of("../deploy", file)));
@@ -60,7 +66,12 @@ class ResourceBudgetsTest {
     void theMemoryOutsideTheHeapHoldsFiveMembers() throws IOException {
         MemoryBudget memory = shippedMemory();
 
-        assertTrue(memory.directBytes(5, STORES) <= memory.directLimit());
+        long responses =
+                CallMemory.bufferBytesMax(memory.directLimit()) * 3 / 2; // with early requests
+        long links = 4 * GrpcPeers.LINK_BYTES_MAX;
+        long journal = 2L * NodeStorage.BATCH_BYTES_MAX;
+        long chunks = (long) STORES * SnapshotLimits.defaults().chunkBytes();
+        assertTrue(responses + links + journal + chunks <= memory.directLimit());
         assertTrue(memory.storesInDirectMemory() >= STORES);
     }
 
@@ -96,9 +107,9 @@ class ResourceBudgetsTest {
         assertTrue(descriptors.storesCreatedMax() >= STORES);
         assertTrue(
                 new FileDescriptorBudget(4_096).storesCreatedMax() >= STORES, "as the manual says");
-        assertTrue(
-                ResourceBudgets.threads(STORES)
-                        <= shipped("systemd/kvd.service", "TasksMax=(\\d+)"));
+        // Each store has a thread while it flushes or works on a snapshot.
+        int threads = OWN_THREADS + RocksLimits.COMPACTION_THREADS + STORES;
+        assertTrue(threads <= shipped("systemd/kvd.service", "TasksMax=(\\d+)"));
     }
 
     @ParameterizedTest
