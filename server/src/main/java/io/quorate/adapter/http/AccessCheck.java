@@ -1,6 +1,7 @@
 package io.quorate.adapter.http;
 
-import io.netty.handler.codec.http.HttpResponseStatus;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+
 import io.quorate.adapter.http.AccessRefusal.Kind;
 import io.quorate.adapter.http.Authority.Permission;
 
@@ -14,21 +15,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Authorizes HTTP requests while authentication is on. Runs on the server's thread. */
-final class AccessCheck {
+/**
+ * Authorizes HTTP requests while authentication is on. Runs on the server's thread.
+ *
+ * @param thread the server's thread, on which the returned futures complete
+ */
+record AccessCheck(Authority authority, Executor thread) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessCheck.class);
-
-    private final Authority authority;
-    private final Executor thread;
-
-    /**
-     * @param thread the server's thread, on which the returned futures complete
-     */
-    AccessCheck(Authority authority, Executor thread) {
-        this.authority = authority;
-        this.thread = thread;
-    }
 
     boolean areUsersOn() {
         return authority.areUsersOn();
@@ -64,29 +58,25 @@ final class AccessCheck {
     }
 
     /**
-     * Authorizes a metrics scrape. One without credentials runs as the user anonymous, so that it
-     * can keep working when authentication is turned on.
+     * Authorizes a metrics scrape. A scrape without credentials runs as the user anonymous, so that
+     * Prometheus can keep working when authentication is turned on.
      */
     CompletionStage<HttpReply> metrics(Visitor visitor, Supplier<HttpReply> page) {
-        if (!areUsersOn()) return CompletableFuture.completedStage(page.get());
+        if (!areUsersOn()) return page.get().now();
         return reply(
                 visitor.secret().isPresent() && visitor.isOverheard()
                         ? overheard()
                         : onThread(authority.admit(visitor, Permission.OBSERVE, "/metrics")),
-                _ -> CompletableFuture.completedStage(page.get()));
+                _ -> page.get().now());
     }
 
     CompletionStage<HttpReply> signIn(Visitor visitor, String user, String password) {
         return reply(
                 visitor.isOverheard() ? overheard() : authority.signIn(visitor, user, password),
-                token ->
-                        CompletableFuture.completedStage(
-                                HttpReply.json(
-                                        new JsonText()
-                                                .object()
-                                                .field("token", token)
-                                                .end()
-                                                .toString())));
+                token -> {
+                    JsonText json = new JsonText().object().field("token", token).end();
+                    return HttpReply.json(OK, json.toString()).now();
+                });
     }
 
     private <T> CompletionStage<T> onThread(CompletionStage<T> stage) {
@@ -99,12 +89,9 @@ final class AccessCheck {
     }
 
     static HttpReply failureReply(Throwable failure) {
-        Optional<AccessRefusal> refusal = AccessRefusal.in(failure);
-        if (refusal.isPresent()) return refusal.get().reply();
+        if (AccessRefusal.unwrap(failure) instanceof AccessRefusal refusal) return refusal.reply();
         LOG.warn("http request failed", failure);
-        return HttpReply.plain(
-                HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                "the node failed to answer; its log says why");
+        return HttpReply.FAILED;
     }
 
     private static CompletionStage<String> overheard() {

@@ -2,7 +2,6 @@ package io.quorate.adapter.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** A request was refused by access control and had no effect. The message is for people. */
@@ -10,7 +9,6 @@ public final class AccessRefusal extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The reason for the refusal. */
     public enum Kind {
         UNAUTHENTICATED,
         DENIED,
@@ -26,10 +24,10 @@ public final class AccessRefusal extends RuntimeException {
         this.kind = kind;
     }
 
-    /** The refusal that caused a future's failure; empty if it had another cause. */
-    static Optional<AccessRefusal> in(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof AccessRefusal refusal ? Optional.of(refusal) : Optional.empty();
+    /** The cause of a future's failure, without the wrapper that dependent stages add. */
+    public static Throwable unwrap(Throwable failure) {
+        boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+        return isWrapped ? failure.getCause() : failure;
     }
 
     HttpReply reply() {

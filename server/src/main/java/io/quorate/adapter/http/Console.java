@@ -1,5 +1,7 @@
 package io.quorate.adapter.http;
 
+import io.quorate.replica.api.ReplicaInput.ReadLevel;
+
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -15,7 +17,6 @@ public interface Console {
     /** The cluster's current state. Polled once a second per caller, not per open page. */
     CompletionStage<String> clusterState(Optional<Visitor> visitor);
 
-    /** Queries keys and keyspaces. */
     CompletionStage<String> query(Optional<Visitor> visitor, Query request);
 
     /** Whether the page may change keys. */
@@ -27,42 +28,30 @@ public interface Console {
      */
     CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
-    /** The consistency level of a read. */
-    enum Freshness {
-        LINEARIZABLE,
-        /** Reads this node's local state, which works even without a leader. */
-        EVENTUAL
-    }
-
     /** A query about keys or keyspaces. Keys may be any bytes. */
     sealed interface Query {
 
-        Freshness freshness();
+        ReadLevel level();
 
-        /** Asks for all keyspaces. */
-        record Keyspaces(Freshness freshness) implements Query {}
+        record Keyspaces(ReadLevel level) implements Query {}
 
         /** Asks for the first keys of a keyspace with a prefix. */
-        record Keys(String keyspace, byte[] prefix, Freshness freshness) implements Query {}
+        record Keys(String keyspace, byte[] prefix, ReadLevel level) implements Query {}
 
         /** Asks for a key and its earlier versions. */
-        record History(String keyspace, byte[] key, Freshness freshness) implements Query {}
+        record History(String keyspace, byte[] key, ReadLevel level) implements Query {}
     }
 
-    /** A change of a key. */
     sealed interface Change {
 
-        /** Puts a value. */
         record Put(String keyspace, byte[] key, byte[] value) implements Change {}
 
-        /** Deletes the key. */
         record Delete(String keyspace, byte[] key) implements Change {}
     }
 
     /** The outcome of a change: done, definitely not done, or unknown. */
     sealed interface Outcome {
 
-        /** The change was done. */
         record Done(long revision) implements Outcome {}
 
         /** The change was not done, and never will be. */

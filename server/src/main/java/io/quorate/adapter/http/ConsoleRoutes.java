@@ -1,11 +1,18 @@
 package io.quorate.adapter.http;
 
+import static io.netty.handler.codec.http.HttpResponseStatus.BAD_REQUEST;
+import static io.netty.handler.codec.http.HttpResponseStatus.FORBIDDEN;
+import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.quorate.adapter.http.HttpReply.plain;
+import static io.quorate.adapter.http.HttpReply.unavailable;
+
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.adapter.http.Authority.Permission;
-import io.quorate.adapter.http.Console.Freshness;
 import io.quorate.adapter.http.Console.Query;
+import io.quorate.adapter.http.HttpRouter.Request;
+import io.quorate.replica.api.ReplicaInput.ReadLevel;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Serves the console's page, its files and its data. */
@@ -23,8 +29,8 @@ final class ConsoleRoutes {
 
     static final String STREAM = "/console/events";
 
-    static final HttpReply TOO_MANY_STREAMS =
-            HttpRouter.unavailable("too many pages watch this node already");
+    static final HttpReply TOO_MANY_STREAMS = unavailable("too many pages watch this node already");
+    static final HttpReply BAD_KEY = plain(BAD_REQUEST, "the key is not in base64url");
 
     private static final String SIGN_IN = "/console/sign-in";
     private static final String STYLE = "text/css; charset=utf-8";
@@ -66,22 +72,18 @@ final class ConsoleRoutes {
         try (var content = ConsoleRoutes.class.getResourceAsStream(name)) {
             if (content == null) throw new IllegalStateException(name + " is not in the jar");
             String text = new String(content.readAllBytes(), StandardCharsets.UTF_8);
-            return new HttpReply(HttpResponseStatus.OK, contentType, text);
+            return new HttpReply(OK, contentType, text);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
     }
 
-    static boolean isConsolePath(String path) {
-        return path.equals("/console") || path.startsWith("/console/");
-    }
-
-    boolean isStream(HttpRouter.Request request, String path) {
-        return path.equals(STREAM) && hosts.mayRead(request.caller());
+    boolean isStream(Request request) {
+        return request.path().equals(STREAM) && hosts.mayRead(request.caller());
     }
 
     /** The error response, unless the caller may observe this node's metrics and events. */
-    CompletionStage<Optional<HttpReply>> refusalOfStream(HttpRouter.Request request) {
+    CompletionStage<Optional<HttpReply>> refusalOfStream(Request request) {
         if (!access.areUsersOn()) return CompletableFuture.completedStage(Optional.empty());
         return access.admit(request.visitor(), Permission.OBSERVE, STREAM)
                 .handle(
@@ -89,125 +91,89 @@ final class ConsoleRoutes {
                                 Optional.ofNullable(failure).map(AccessCheck::failureReply));
     }
 
-    CompletionStage<HttpReply> route(HttpRouter.Request request, String path) {
+    CompletionStage<HttpReply> route(Request request) {
+        String path = request.path();
         if (path.equals(SIGN_IN)) return signIn(request);
-        if (ConsoleChanges.isChange(path)) return changes.route(request, path);
-        if (!HttpRouter.isRead(request)) return completed(HttpRouter.onlyReads());
+        if (ConsoleChanges.isChange(request)) return changes.route(request);
+        if (!request.isRead()) return HttpReply.ONLY_READS.now();
         boolean isFile = FILES.containsKey(path);
         if (isFile ? !hosts.mayOpen(request.caller()) : !hosts.mayRead(request.caller())) {
-            return completed(
-                    HttpReply.plain(
-                            HttpResponseStatus.FORBIDDEN,
-                            "only the console's own page may ask this, opened under a name or an"
-                                    + " address of this node"));
+            String why =
+                    "only the console's own page may ask this, opened under a name or an address"
+                            + " of this node";
+            return plain(FORBIDDEN, why).now();
         }
-        if (isFile) return completed(FILES.get(path));
+        if (isFile) return FILES.get(path).now();
         Permission permission = path.equals(STREAM) ? Permission.OBSERVE : Permission.SIGNED_IN;
         return access.console(
                 request.visitor(),
                 permission,
                 path,
-                (user, visitor) -> data(request, path, user, visitor));
+                (user, visitor) -> data(request, user, visitor));
     }
 
     /** Handles a sign-in. The body is a URL-encoded form with the fields user and password. */
-    private CompletionStage<HttpReply> signIn(HttpRouter.Request request) {
-        if (!request.method().equals(HttpMethod.POST)) {
-            return completed(HttpReply.methodNotAllowed("POST", "this route takes only POST"));
-        }
-        if (!hosts.mayChange(request.caller())) {
-            return completed(
-                    HttpReply.plain(
-                            HttpResponseStatus.FORBIDDEN,
-                            "only the console's own page signs in here"));
-        }
+    private CompletionStage<HttpReply> signIn(Request request) {
+        if (!request.method().equals(HttpMethod.POST)) return HttpReply.ONLY_POST.now();
+        if (!hosts.mayChange(request.caller()))
+            return plain(FORBIDDEN, "only the console's own page signs in here").now();
         try {
-            var form =
-                    new QueryStringDecoder(
-                                    new String(request.body(), StandardCharsets.UTF_8), false)
-                            .parameters();
+            String body = new String(request.body(), StandardCharsets.UTF_8);
+            var form = new QueryStringDecoder(body, false).parameters();
             return access.signIn(request.visitor(), first(form, "user"), first(form, "password"));
         } catch (IllegalArgumentException malformed) {
-            return completed(
-                    HttpReply.plain(HttpResponseStatus.BAD_REQUEST, "the form is not URL-encoded"));
+            return plain(BAD_REQUEST, "the form is not URL-encoded").now();
         }
     }
 
     private HttpReply session(String user) {
-        return HttpReply.json(
+        var json =
                 new JsonText()
                         .object()
                         .field("user", user)
-                        .field("writes", console.allowsChanges())
-                        .end()
-                        .toString());
+                        .field("writes", console.allowsChanges());
+        return HttpReply.json(OK, json.end().toString());
     }
 
     private CompletionStage<HttpReply> data(
-            HttpRouter.Request request, String path, String user, Optional<Visitor> visitor) {
+            Request request, String user, Optional<Visitor> visitor) {
         try {
             var query = new QueryStringDecoder(request.uri()).parameters();
-            return switch (path) {
-                case "/console/session" -> completed(session(user));
-                case "/console/keyspaces" ->
-                        runQuery(visitor, new Query.Keyspaces(freshness(query)));
+            String keyspace = first(query, "keyspace");
+            boolean isEventual = first(query, "level").equals("eventual");
+            ReadLevel level = isEventual ? ReadLevel.EVENTUAL : ReadLevel.LINEARIZABLE;
+            return switch (request.path()) {
+                case "/console/session" -> session(user).now();
+                case "/console/keyspaces" -> run(visitor, new Query.Keyspaces(level));
                 case "/console/keys" ->
-                        runQuery(
-                                visitor,
-                                new Query.Keys(
-                                        first(query, "keyspace"),
-                                        bytes(query, "prefix"),
-                                        freshness(query)));
+                        run(visitor, new Query.Keys(keyspace, bytes(query, "prefix"), level));
                 case "/console/history" ->
-                        runQuery(
-                                visitor,
-                                new Query.History(
-                                        first(query, "keyspace"),
-                                        bytes(query, "key"),
-                                        freshness(query)));
-                case STREAM -> completed(TOO_MANY_STREAMS);
-                default -> completed(HttpReply.plain(HttpResponseStatus.NOT_FOUND, "no such page"));
+                        run(visitor, new Query.History(keyspace, bytes(query, "key"), level));
+                case STREAM -> TOO_MANY_STREAMS.now();
+                default -> plain(NOT_FOUND, "no such page").now();
             };
         } catch (IllegalArgumentException malformed) {
-            return completed(
-                    HttpReply.plain(HttpResponseStatus.BAD_REQUEST, "the key is not in base64url"));
+            return BAD_KEY.now();
         }
     }
 
-    private CompletionStage<HttpReply> runQuery(Optional<Visitor> visitor, Query request) {
-        return console.query(visitor, request)
-                .handle(
-                        (json, failure) ->
-                                failure == null
-                                        ? HttpReply.json(json)
-                                        : AccessRefusal.in(failure)
-                                                .map(AccessRefusal::reply)
-                                                .orElseGet(
-                                                        () ->
-                                                                HttpRouter.unavailable(
-                                                                        messageOf(failure))));
+    private CompletionStage<HttpReply> run(Optional<Visitor> visitor, Query query) {
+        return console.query(visitor, query)
+                .thenApply(json -> HttpReply.json(OK, json))
+                .exceptionally(ConsoleRoutes::failedQuery);
     }
 
-    private static String messageOf(Throwable failure) {
-        boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
-        return String.valueOf((isWrapped ? failure.getCause() : failure).getMessage());
+    private static HttpReply failedQuery(Throwable failure) {
+        Throwable cause = AccessRefusal.unwrap(failure);
+        if (cause instanceof AccessRefusal refusal) return refusal.reply();
+        return unavailable(String.valueOf(cause.getMessage()));
     }
 
     static byte[] bytes(Map<String, List<String>> query, String name) {
         return Base64.getUrlDecoder().decode(first(query, name));
     }
 
-    private static Freshness freshness(Map<String, List<String>> query) {
-        return first(query, "level").equals("eventual")
-                ? Freshness.EVENTUAL
-                : Freshness.LINEARIZABLE;
-    }
-
     static String first(Map<String, List<String>> query, String name) {
         return query.getOrDefault(name, List.of("")).getFirst();
-    }
-
-    private static CompletionStage<HttpReply> completed(HttpReply reply) {
-        return CompletableFuture.completedStage(reply);
     }
 }

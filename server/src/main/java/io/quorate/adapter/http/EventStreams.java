@@ -1,5 +1,7 @@
 package io.quorate.adapter.http;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Sends server-sent events to all open consoles, once a second. While authentication is on, each
@@ -54,17 +55,14 @@ final class EventStreams {
         open.put(channel, visitor);
         channel.closeFuture().addListener(_ -> closed(channel));
         channel.writeAndFlush(head());
-        if (timer.isEmpty()) {
+        EventLoop loop = channel.eventLoop();
+        Runnable poll = () -> poll(loop);
+        if (timer.isEmpty())
             timer =
                     Optional.of(
-                            channel.eventLoop()
-                                    .scheduleAtFixedRate(
-                                            () -> poll(channel.eventLoop()),
-                                            PERIOD_MILLIS,
-                                            PERIOD_MILLIS,
-                                            TimeUnit.MILLISECONDS));
-        }
-        poll(channel.eventLoop());
+                            loop.scheduleAtFixedRate(
+                                    poll, PERIOD_MILLIS, PERIOD_MILLIS, MILLISECONDS));
+        poll.run();
     }
 
     private static DefaultHttpResponse head() {
@@ -94,7 +92,7 @@ final class EventStreams {
                             (json, failure) -> {
                                 polling.remove(visitor);
                                 if (failure == null) send(json, channelsOf(visitor));
-                                else if (AccessRefusal.in(failure).isPresent())
+                                else if (AccessRefusal.unwrap(failure) instanceof AccessRefusal)
                                     channelsOf(visitor).forEach(Channel::close);
                             },
                             loop);

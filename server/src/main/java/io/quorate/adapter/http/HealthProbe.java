@@ -11,10 +11,8 @@ public interface HealthProbe {
     /** Runs the check. The result may come on any thread. */
     CompletionStage<Result> check();
 
-    /** The result of a check. */
     sealed interface Result {
 
-        /** The check passed. */
         record Yes() implements Result {}
 
         /**

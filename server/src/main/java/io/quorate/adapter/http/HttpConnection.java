@@ -4,7 +4,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.adapter.http.HttpRouter.Request;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import javax.net.ssl.SSLException;
 
@@ -102,24 +102,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         busy = true;
         context.channel().config().setAutoRead(false);
         long number = ++exchange;
-        HttpReply timeoutReply = HttpRouter.timeoutReply(request);
-        startTimer(
-                context,
-                HttpRouter.wait(request, limits),
-                () -> respond(context, number, request, timeoutReply));
+        Consumer<HttpReply> send = reply -> respond(context, number, request, reply);
+        Duration timeout = request.isForConsole() ? HttpLimits.CONSOLE_WAIT : limits.probeWait();
+        startTimer(context, timeout, () -> send.accept(HttpRouter.timeoutReply(request)));
         if (router.isStream(request)) {
+            Runnable open = () -> stream(context, number, request);
             router.refusalOfStream(request)
-                    .thenAcceptAsync(
-                            refusal ->
-                                    refusal.ifPresentOrElse(
-                                            reply -> respond(context, number, request, reply),
-                                            () -> stream(context, number, request)),
-                            context.executor());
-            return;
+                    .thenAcceptAsync(no -> no.ifPresentOrElse(send, open), context.executor());
+        } else {
+            router.route(request).thenAcceptAsync(send, context.executor());
         }
-        router.route(request)
-                .thenAcceptAsync(
-                        reply -> respond(context, number, request, reply), context.executor());
     }
 
     private void respond(
@@ -132,11 +124,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         context.writeAndFlush(response)
                 .addListener(
                         written -> {
-                            if (written.isSuccess() && request.keepAlive()) {
-                                proceed(context);
-                            } else {
-                                context.close();
-                            }
+                            if (written.isSuccess() && request.keepAlive()) proceed(context);
+                            else context.close();
                         });
     }
 
@@ -169,10 +158,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         LOG.warn("http request failed remote={}", context.channel().remoteAddress(), cause);
-        var reply =
-                HttpReply.plain(
-                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                        "the node failed to answer; its log says why");
-        context.writeAndFlush(reply.encoded()).addListener(ChannelFutureListener.CLOSE);
+        context.writeAndFlush(HttpReply.FAILED.encoded()).addListener(ChannelFutureListener.CLOSE);
     }
 }

@@ -1,5 +1,11 @@
 package io.quorate.adapter.http;
 
+import static io.netty.handler.codec.http.HttpResponseStatus.INTERNAL_SERVER_ERROR;
+import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+import static io.netty.handler.codec.http.HttpResponseStatus.UNAUTHORIZED;
+
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -8,6 +14,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * An HTTP response before it is encoded.
@@ -29,29 +37,39 @@ record HttpReply(HttpResponseStatus status, String contentType, String text, Str
 
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
+    static final HttpReply ONLY_READS = methodNotAllowed("GET, HEAD", "GET and HEAD");
+    static final HttpReply ONLY_POST = methodNotAllowed("POST", "POST");
+    static final HttpReply FAILED =
+            plain(INTERNAL_SERVER_ERROR, "the node failed to answer; its log says why");
+
     HttpReply(HttpResponseStatus status, String contentType, String text) {
         this(status, contentType, text, "");
     }
 
-    /** Refuses a method. */
-    static HttpReply methodNotAllowed(String allowed, String text) {
-        return new HttpReply(HttpResponseStatus.METHOD_NOT_ALLOWED, PLAIN, text + "\n", allowed);
+    private static HttpReply methodNotAllowed(String allowed, String inWords) {
+        return new HttpReply(
+                METHOD_NOT_ALLOWED, PLAIN, "this route takes only " + inWords + "\n", allowed);
     }
 
     static HttpReply plain(HttpResponseStatus status, String text) {
         return new HttpReply(status, PLAIN, text + "\n");
     }
 
-    static HttpReply metrics(String text) {
-        return new HttpReply(HttpResponseStatus.OK, PROMETHEUS, text);
+    static HttpReply unavailable(String why) {
+        return plain(SERVICE_UNAVAILABLE, why);
     }
 
-    static HttpReply json(String text) {
-        return json(HttpResponseStatus.OK, text);
+    static HttpReply metrics(String text) {
+        return new HttpReply(OK, PROMETHEUS, text);
     }
 
     static HttpReply json(HttpResponseStatus status, String text) {
         return new HttpReply(status, "application/json; charset=utf-8", text);
+    }
+
+    /** This response as a future that is already complete. */
+    CompletionStage<HttpReply> now() {
+        return CompletableFuture.completedStage(this);
     }
 
     FullHttpResponse encoded() {
@@ -66,7 +84,7 @@ record HttpReply(HttpResponseStatus status, String contentType, String text, Str
         headers.set("x-content-type-options", "nosniff");
         headers.set("content-security-policy", POLICY);
         headers.set("referrer-policy", "no-referrer");
-        if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
+        if (status.equals(UNAUTHORIZED)) {
             headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
         }
         if (!allowed.isEmpty()) headers.set(HttpHeaderNames.ALLOW, allowed);

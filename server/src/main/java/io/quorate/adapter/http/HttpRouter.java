@@ -1,12 +1,20 @@
 package io.quorate.adapter.http;
 
+import static io.netty.handler.codec.http.HttpResponseStatus.BAD_REQUEST;
+import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+import static io.netty.handler.codec.http.HttpResponseStatus.REQUEST_URI_TOO_LONG;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+import static io.quorate.adapter.http.HttpReply.plain;
+import static io.quorate.adapter.http.HttpReply.unavailable;
+
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.adapter.http.HealthProbe.Result;
@@ -14,13 +22,11 @@ import io.quorate.adapter.tls.TlsMode;
 import io.quorate.wire.AuthorizationHeader;
 
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Finds the page for a request. */
+/** Routes an HTTP request to a probe, the metrics or the console. */
 final class HttpRouter {
 
     private static final String INDEX =
@@ -62,6 +68,7 @@ final class HttpRouter {
             DecoderResult decoded,
             HttpMethod method,
             String uri,
+            String path,
             OriginPolicy.Caller caller,
             String contentType,
             byte[] body,
@@ -78,6 +85,7 @@ final class HttpRouter {
                     decoded,
                     request.method(),
                     request.uri(),
+                    pathOf(request.uri()),
                     new OriginPolicy.Caller(
                             isEncrypted ? "https" : "http",
                             request.headers().get(HttpHeaderNames.HOST, ""),
@@ -88,12 +96,24 @@ final class HttpRouter {
                     keepAlive,
                     new Visitor(from, isEncrypted, secret));
         }
+
+        /** The path without the query, and without the address that a proxy may add before it. */
+        private static String pathOf(String uri) {
+            return uri.replaceFirst("^https?://[^/]*/?", "/").split("\\?", 2)[0];
+        }
+
+        boolean isForConsole() {
+            return path.equals("/console") || path.startsWith("/console/");
+        }
+
+        boolean isRead() {
+            return method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
+        }
     }
 
     CompletionStage<HttpReply> route(Request request) {
-        if (request.decoded().isFailure()) return completed(malformed(request.decoded()));
-        String path = path(request.uri());
-        return lacksTls(request) ? withoutTls(request, path) : page(request, path);
+        if (request.decoded().isFailure()) return malformed(request.decoded()).now();
+        return lacksTls(request) ? withoutTls(request) : page(request);
     }
 
     private boolean lacksTls(Request request) {
@@ -101,36 +121,35 @@ final class HttpRouter {
     }
 
     /**
-     * Handles plain HTTP on a TLS-only port. Only probes are served, as they often lack TLS. They
-     * get the status but not the reason, which may contain names.
+     * Handles plain HTTP on a TLS-only port. Only health probes are served, as they often lack TLS.
+     * They get the status but not the reason, which may contain names.
      */
-    private CompletionStage<HttpReply> withoutTls(Request request, String path) {
-        if (!PROBES.contains(path)) {
-            String why = "this port takes only https, except for /livez and /readyz";
-            return completed(HttpReply.plain(HttpResponseStatus.BAD_REQUEST, why));
+    private CompletionStage<HttpReply> withoutTls(Request request) {
+        if (!PROBES.contains(request.path())) {
+            return plain(BAD_REQUEST, "this port takes only https, except for /livez and /readyz")
+                    .now();
         }
-        return page(request, path)
-                .thenApply(
-                        reply ->
-                                reply.status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
-                                                && !access.areUsersOn()
-                                        ? unavailable("no; ask with https for the reason")
-                                        : reply);
+        return page(request).thenApply(this::withoutReason);
     }
 
-    private CompletionStage<HttpReply> page(Request request, String path) {
-        if (ConsoleRoutes.isConsolePath(path)) return console.route(request, path);
-        if (!isRead(request)) return completed(onlyReads());
-        return switch (path) {
-            case "/" -> completed(HttpReply.plain(HttpResponseStatus.OK, INDEX));
+    private HttpReply withoutReason(HttpReply reply) {
+        boolean hasReason = reply.status().equals(SERVICE_UNAVAILABLE) && !access.areUsersOn();
+        return hasReason ? unavailable("no; ask with https for the reason") : reply;
+    }
+
+    private CompletionStage<HttpReply> page(Request request) {
+        if (request.isForConsole()) return console.route(request);
+        if (!request.isRead()) return HttpReply.ONLY_READS.now();
+        return switch (request.path()) {
+            case "/" -> plain(OK, INDEX).now();
             case "/livez" -> probe(pages.live());
             case "/readyz" -> probe(pages.ready());
             case "/readyz/any" -> probe(pages.readyForAny());
             case "/metrics" ->
                     pages.areMetricsOpen()
-                            ? completed(metrics())
+                            ? metrics().now()
                             : access.metrics(request.visitor(), this::metrics);
-            default -> completed(HttpReply.plain(HttpResponseStatus.NOT_FOUND, INDEX));
+            default -> plain(NOT_FOUND, INDEX).now();
         };
     }
 
@@ -138,17 +157,9 @@ final class HttpRouter {
         return HttpReply.metrics(pages.metrics().get());
     }
 
-    static boolean isRead(Request request) {
-        return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-    }
-
-    static HttpReply onlyReads() {
-        return HttpReply.methodNotAllowed("GET, HEAD", "this route takes only GET and HEAD");
-    }
-
     /** The response after a timeout. For a change, it reports an unknown outcome. */
     static HttpReply timeoutReply(Request request) {
-        return ConsoleChanges.isChange(path(request.uri()))
+        return ConsoleChanges.isChange(request)
                 ? ConsoleChanges.reply(new Console.Outcome.Unknown("no answer in time"))
                 : unavailable("no answer in time");
     }
@@ -163,44 +174,17 @@ final class HttpRouter {
         return request.decoded().isSuccess()
                 && !lacksTls(request)
                 && request.method().equals(HttpMethod.GET)
-                && console.isStream(request, path(request.uri()));
-    }
-
-    /** How long to wait for a response. */
-    static Duration wait(Request request, HttpLimits limits) {
-        return ConsoleRoutes.isConsolePath(path(request.uri()))
-                ? HttpLimits.CONSOLE_WAIT
-                : limits.probeWait();
+                && console.isStream(request);
     }
 
     private static HttpReply malformed(DecoderResult decoded) {
         return switch (decoded.cause()) {
             case TooLongHttpLineException _ ->
-                    HttpReply.plain(
-                            HttpResponseStatus.REQUEST_URI_TOO_LONG,
-                            "the request line is too long");
+                    plain(REQUEST_URI_TOO_LONG, "the request line is too long");
             case TooLongFrameException _ ->
-                    HttpReply.plain(
-                            HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
-                            "the headers are too long");
-            default ->
-                    HttpReply.plain(HttpResponseStatus.BAD_REQUEST, "this is not an HTTP request");
+                    plain(REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are too long");
+            default -> plain(BAD_REQUEST, "this is not an HTTP request");
         };
-    }
-
-    /** The path without the query, and without the address that a proxy may add before it. */
-    private static String path(String uri) {
-        String target = uri;
-        if (target.startsWith("http://") || target.startsWith("https://")) {
-            int slash = target.indexOf('/', target.indexOf("//") + 2);
-            target = slash < 0 ? "/" : target.substring(slash);
-        }
-        int query = target.indexOf('?');
-        return query < 0 ? target : target.substring(0, query);
-    }
-
-    private static CompletionStage<HttpReply> completed(HttpReply reply) {
-        return CompletableFuture.completedStage(reply);
     }
 
     /**
@@ -210,22 +194,13 @@ final class HttpRouter {
     private CompletionStage<HttpReply> probe(HealthProbe probe) {
         return probe.check()
                 .exceptionally(failure -> new Result.No("failed: " + failure.getMessage()))
-                .thenApply(
-                        result ->
-                                reply(
-                                        result instanceof Result.No && access.areUsersOn()
-                                                ? new Result.No("no")
-                                                : result));
+                .thenApply(this::reply);
     }
 
-    private static HttpReply reply(Result result) {
+    private HttpReply reply(Result result) {
         return switch (result) {
-            case Result.Yes() -> HttpReply.plain(HttpResponseStatus.OK, "ok");
-            case Result.No(String why) -> unavailable(why);
+            case Result.Yes() -> plain(OK, "ok");
+            case Result.No(String why) -> unavailable(access.areUsersOn() ? "no" : why);
         };
-    }
-
-    static HttpReply unavailable(String why) {
-        return HttpReply.plain(HttpResponseStatus.SERVICE_UNAVAILABLE, why);
     }
 }

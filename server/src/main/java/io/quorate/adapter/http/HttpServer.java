@@ -78,6 +78,22 @@ public final class HttpServer implements AutoCloseable {
         var router = new HttpRouter(pages, tls.mode(), access);
         var streams = new EventStreams(pages.console(), access);
         var connections = new ConnectionLimit(limits.connectionsMax(), tls::evictOldest);
+        var decoding =
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
+                        .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX);
+        var handlers =
+                new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        channel.pipeline()
+                                .addLast(connections)
+                                .addLast(tls.newHandlers())
+                                .addLast(new HttpServerCodec(decoding))
+                                .addLast(new HttpObjectAggregator(HttpLimits.BODY_BYTES_MAX, true))
+                                .addLast(new HttpConnection(router, streams, limits));
+                    }
+                };
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop)
@@ -85,40 +101,15 @@ public final class HttpServer implements AutoCloseable {
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childHandler(
-                                new ChannelInitializer<SocketChannel>() {
-                                    @Override
-                                    protected void initChannel(SocketChannel channel) {
-                                        channel.pipeline()
-                                                .addLast(connections)
-                                                .addLast(tls.newHandlers());
-                                        addHttp(channel, router, streams, limits);
-                                    }
-                                })
+                        .childHandler(handlers)
                         .bind(address)
                         .awaitUninterruptibly();
         if (bound.isSuccess()) return new HttpServer(loop, bound.channel(), connections);
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        String where = address.getHostString() + ":" + address.getPort();
         throw new IOException(
-                "cannot listen for HTTP on "
-                        + address.getHostString()
-                        + ":"
-                        + address.getPort()
-                        + ": "
-                        + bound.cause().getMessage(),
+                "cannot listen for HTTP on " + where + ": " + bound.cause().getMessage(),
                 bound.cause());
-    }
-
-    private static void addHttp(
-            SocketChannel channel, HttpRouter router, EventStreams streams, HttpLimits limits) {
-        var decoding =
-                new HttpDecoderConfig()
-                        .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
-                        .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX);
-        channel.pipeline()
-                .addLast(new HttpServerCodec(decoding))
-                .addLast(new HttpObjectAggregator(HttpLimits.BODY_BYTES_MAX, true))
-                .addLast(new HttpConnection(router, streams, limits));
     }
 
     /** The bound address, with the actual port if port 0 was requested. */

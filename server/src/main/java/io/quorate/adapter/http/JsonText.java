@@ -40,12 +40,10 @@ public final class JsonText {
         return write(generator::writeStartObject);
     }
 
-    /** Begins an object under a name. */
     public JsonText object(String name) {
         return write(() -> generator.writeObjectFieldStart(name));
     }
 
-    /** Begins a list under a name. */
     public JsonText list(String name) {
         return write(() -> generator.writeArrayFieldStart(name));
     }
@@ -56,7 +54,6 @@ public final class JsonText {
         return generator.getOutputContext().inRoot() ? write(generator::close) : this;
     }
 
-    /** Ends the innermost list. */
     public JsonText endList() {
         return write(generator::writeEndArray);
     }

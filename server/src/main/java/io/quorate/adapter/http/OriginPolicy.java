@@ -39,7 +39,7 @@ public final class OriginPolicy {
      */
     record Caller(String scheme, String host, String origin, String site) {}
 
-    /** Whether the page itself may be shown. Other sites may link to it. */
+    /** Whether the console's page and its files may be served. Other sites may link to the page. */
     boolean mayOpen(Caller caller) {
         return isOwnHost(caller.host(), caller.scheme().equals("https"))
                 && (caller.origin().isEmpty() || isOwnOrigin(caller));

@@ -33,13 +33,12 @@ import java.util.function.Supplier;
  */
 public final class ClusterConsole implements Console {
 
+    private final KvdConfig config;
     private final NodeId self;
-    private final String clusterId;
-    private final String version;
-    private final String roundWord;
+    private final String version = KvdVersion.current();
     private final InternalClient client;
     private final KeyBrowser browser = new KeyBrowser();
-    private final boolean allowsWrites;
+
     private final List<Port> plainTextPorts;
     private final NodeMetrics metrics;
     private final Supplier<NodeStats> nodeStats;
@@ -51,21 +50,16 @@ public final class ClusterConsole implements Console {
             NodeMetrics metrics,
             Supplier<NodeStats> nodeStats,
             RecentEvents events) {
+        this.config = config;
         this.self = config.id();
-        this.clusterId = "%016x".formatted(config.cluster().id());
-        this.version = KvdVersion.current();
-        this.roundWord = config.consensus().engine().roundWord();
         this.client = client;
-
-        this.allowsWrites = config.operation().allowsConsoleWrites();
-
         this.plainTextPorts = PlainTextPorts.exposed(config);
         this.metrics = metrics;
         this.nodeStats = nodeStats;
         this.events = events;
     }
 
-    /** The response of one member. */
+    /** One member's status, or why there is none, and how long the request took. */
     private record StatusResponse(Peer peer, Optional<Member> status, String why, long nanos) {}
 
     @Override
@@ -121,14 +115,17 @@ public final class ClusterConsole implements Console {
                         .object()
                         .field("at", System.currentTimeMillis())
                         .field("node", self.name())
-                        .field("cluster", clusterId)
+                        .field("cluster", "%016x".formatted(config.cluster().id()))
                         .field("version", version)
-                        .field("roundWord", roundWord)
-                        .field("writes", allowsWrites);
+                        .field("roundWord", config.consensus().engine().roundWord())
+                        .field("writes", allowsChanges());
         json.list("plainText");
         plainTextPorts.forEach(port -> json.element(port.word()));
         json.endList();
-        load(json.object("load"), metrics.load()).end();
+        LoadStats load = metrics.load();
+        kind(json.object("load").object("reads"), load.reads());
+        kind(json.object("writes"), load.writes());
+        kind(json.object("syncs"), load.syncs()).end();
         NodeStats now = nodeStats.get();
         new NodeStatsJson(self, json).write(now);
         json.list("members");
@@ -147,12 +144,6 @@ public final class ClusterConsole implements Console {
         json.endList();
         events.write(json, "events");
         return json.end().toString();
-    }
-
-    private static JsonText load(JsonText json, LoadStats load) {
-        kind(json.object("reads"), load.reads());
-        kind(json.object("writes"), load.writes());
-        return kind(json.object("syncs"), load.syncs());
     }
 
     private static JsonText kind(JsonText json, LoadStats.Kind kind) {
@@ -213,7 +204,7 @@ public final class ClusterConsole implements Console {
 
     @Override
     public boolean allowsChanges() {
-        return allowsWrites;
+        return config.operation().allowsConsoleWrites();
     }
 
     @Override

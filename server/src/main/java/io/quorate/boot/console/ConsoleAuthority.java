@@ -9,27 +9,18 @@ import io.quorate.call.CallFailedException;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Authenticates and authorizes HTTP requests against the cluster's users and permissions. */
-public final class ConsoleAuthority implements Authority {
-
-    private final BooleanSupplier areUsersOn;
-    private final PageAuthorizer authorizer;
-    private final InternalClient client;
-
-    public ConsoleAuthority(
-            BooleanSupplier areUsersOn, PageAuthorizer authorizer, InternalClient client) {
-        this.areUsersOn = areUsersOn;
-        this.authorizer = authorizer;
-        this.client = client;
-    }
+public record ConsoleAuthority(
+        BooleanSupplier isEnabled, PageAuthorizer authorizer, InternalClient client)
+        implements Authority {
 
     @Override
     public boolean areUsersOn() {
-        return areUsersOn.getAsBoolean();
+        return isEnabled.getAsBoolean();
     }
 
     @Override
@@ -49,27 +40,23 @@ public final class ConsoleAuthority implements Authority {
     }
 
     private static <T> CompletionStage<T> withRefusals(CompletionStage<T> call) {
-        return call.exceptionallyCompose(
-                failure ->
-                        CompletableFuture.failedStage(
-                                unwrap(failure) instanceof CallFailedException failed
-                                        ? refusal(failed)
-                                        : failure));
+        return translate(call, _ -> true);
     }
 
     /** Maps a call's authentication and permission failures to an {@link AccessRefusal}. */
     static <T> CompletionStage<T> withDenials(CompletionStage<T> call) {
-        return call.exceptionallyCompose(
-                failure ->
-                        CompletableFuture.failedStage(
-                                unwrap(failure) instanceof CallFailedException failed
-                                                && failed.isOfAccess()
-                                        ? refusal(failed)
-                                        : failure));
+        return translate(call, CallFailedException::isOfAccess);
     }
 
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException ? failure.getCause() : failure;
+    private static <T> CompletionStage<T> translate(
+            CompletionStage<T> call, Predicate<CallFailedException> isRefusal) {
+        return call.exceptionallyCompose(
+                failure -> {
+                    if (AccessRefusal.unwrap(failure) instanceof CallFailedException failed
+                            && isRefusal.test(failed))
+                        return CompletableFuture.failedStage(refusal(failed));
+                    return CompletableFuture.failedStage(failure);
+                });
     }
 
     private static AccessRefusal refusal(CallFailedException failed) {

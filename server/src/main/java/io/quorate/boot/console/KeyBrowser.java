@@ -1,6 +1,5 @@
 package io.quorate.boot.console;
 
-import io.quorate.adapter.http.Console.Freshness;
 import io.quorate.adapter.http.Console.Query;
 import io.quorate.adapter.http.JsonText;
 import io.quorate.api.console.InternalKeyReader;
@@ -9,7 +8,7 @@ import io.quorate.api.console.InternalKeyReader.Found;
 import io.quorate.api.console.InternalKeyReader.Key;
 import io.quorate.api.console.InternalKeyReader.Keyspace;
 import io.quorate.core.Bytes;
-import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaInput.ReadLevel;
 
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,15 +27,12 @@ final class KeyBrowser {
     /** The time limit for reading a key's history. The versions found by then are shown. */
     private static final long HISTORY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-    /**
-     * How many requests are served at once. Each may hold a page of keys, and takes time from the
-     * replica.
-     */
+    /** How many queries run at once. Each may hold a page of keys, and takes the replica's time. */
     private static final int REQUESTS_MAX = 8;
 
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
-    /** Returns the response as JSON. */
+    /** Answers a query of the console, as JSON. */
     CompletionStage<String> query(InternalKeyReader keys, Query question) {
         if (!permits.tryAcquire()) {
             return CompletableFuture.failedStage(
@@ -47,22 +43,18 @@ final class KeyBrowser {
     }
 
     private static CompletionStage<String> execute(InternalKeyReader keys, Query question) {
-        ReplicaInput.ReadLevel level =
-                switch (question.freshness()) {
-                    case LINEARIZABLE -> ReplicaInput.ReadLevel.LINEARIZABLE;
-                    case EVENTUAL -> ReplicaInput.ReadLevel.EVENTUAL;
-                };
+        ReadLevel level = question.level();
         return switch (question) {
             case Query.Keyspaces _ -> keys.keyspaces(level).thenApply(KeyBrowser::json);
-            case Query.Keys(String keyspace, byte[] prefix, Freshness _) ->
+            case Query.Keys(String keyspace, byte[] prefix, _) ->
                     keys.keys(keyspace, Bytes.wrap(prefix), level).thenApply(KeyBrowser::json);
-            case Query.History(String keyspace, byte[] key, Freshness _) ->
+            case Query.History(String keyspace, byte[] key, _) ->
                     history(keys, keyspace, Bytes.wrap(key), level).thenApply(KeyBrowser::json);
         };
     }
 
     private static CompletionStage<Found> history(
-            InternalKeyReader keys, String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
+            InternalKeyReader keys, String keyspace, Bytes key, ReadLevel level) {
         long startNanos = System.nanoTime();
         return keys.get(keyspace, key, level)
                 .thenCompose(
@@ -72,23 +64,8 @@ final class KeyBrowser {
     }
 
     /** Walks back from version to version, as far as the history is kept. */
-    private static final class HistoryWalk {
-
-        private final InternalKeyReader keys;
-
-        private final String keyspace;
-        private final Bytes key;
-        private final Found now;
-        private final long startNanos;
-
-        HistoryWalk(
-                InternalKeyReader keys, String keyspace, Bytes key, Found now, long startNanos) {
-            this.keys = keys;
-            this.keyspace = keyspace;
-            this.key = key;
-            this.now = now;
-            this.startNanos = startNanos;
-        }
+    private record HistoryWalk(
+            InternalKeyReader keys, String keyspace, Bytes key, Found now, long startNanos) {
 
         CompletionStage<Found> before(List<Key> versions) {
             if (versions.isEmpty() || versions.getLast().version() <= 1) return end(versions);
@@ -112,14 +89,13 @@ final class KeyBrowser {
         }
     }
 
+    private static JsonText page(long revision, String node, boolean hasMore) {
+        var json = new JsonText().object();
+        return json.field("revision", revision).field("node", node).field("more", hasMore);
+    }
+
     private static String json(Found found) {
-        var json =
-                new JsonText()
-                        .object()
-                        .field("revision", found.revision())
-                        .field("node", found.node())
-                        .field("more", found.hasMore())
-                        .list("keys");
+        JsonText json = page(found.revision(), found.node(), found.hasMore()).list("keys");
         for (Key key : found.keys()) {
             json.object()
                     .field("key", base64(key.key()))
@@ -134,13 +110,7 @@ final class KeyBrowser {
     }
 
     private static String json(AllKeyspaces all) {
-        var json =
-                new JsonText()
-                        .object()
-                        .field("revision", all.revision())
-                        .field("node", all.node())
-                        .field("more", all.hasMore())
-                        .list("keyspaces");
+        JsonText json = page(all.revision(), all.node(), all.hasMore()).list("keyspaces");
         for (Keyspace keyspace : all.keyspaces()) {
             json.object()
                     .field("name", keyspace.name())

@@ -93,6 +93,6 @@ final class AccessCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"/livez", "/readyz", "/readyz/any"})
     void aProbeNamesNothing(String path) {
-        assertEquals(HttpRouter.unavailable("no"), reply("GET", path, "https", "localhost"));
+        assertEquals(HttpReply.unavailable("no"), reply("GET", path, "https", "localhost"));
     }
 }
