@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.quorate.adapter.rocks.RocksStore;
+import io.quorate.adapter.rocks.TestStores;
 import io.quorate.core.Bytes;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
@@ -159,8 +160,8 @@ class FullDiskTest {
     @Timeout(120)
     void storesThatFlushConstantlyResumeWhenSpaceIsFreed()
             throws IOException, InterruptedException {
-        try (var one = RocksStore.open(volume.resolve("one"));
-                var other = RocksStore.open(volume.resolve("other"))) {
+        try (var one = TestStores.open(volume.resolve("one"));
+                var other = TestStores.open(volume.resolve("other"))) {
             fillDisk();
             for (RocksStore store : List.of(one, other)) {
                 StoreBatch batch = store.batch();

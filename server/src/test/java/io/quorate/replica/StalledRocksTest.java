@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.rocks.RocksStalls;
 import io.quorate.adapter.rocks.RocksStore;
+import io.quorate.adapter.rocks.TestStores;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
@@ -23,7 +24,7 @@ final class StalledRocksTest {
     @Test
     void aStalledRocksDbHoldsUpNoHeartbeatAndLosesNothing(@TempDir Path directory)
             throws Exception {
-        try (RocksStore store = RocksStore.open(directory.resolve("store"))) {
+        try (RocksStore store = TestStores.open(directory.resolve("store"))) {
             ReplicaCluster cluster = clusterOfRaft();
             ReplicaMember leader = cluster.members().getFirst();
             leader.startOn(store);

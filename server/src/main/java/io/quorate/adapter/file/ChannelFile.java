@@ -12,15 +12,7 @@ import java.nio.file.Path;
  * A file accessed through its channel. Its thread must not be interrupted, because that would close
  * the channel.
  */
-final class ChannelFile implements DiskFile {
-
-    private final Path path;
-    private final FileChannel channel;
-
-    ChannelFile(Path path, FileChannel channel) {
-        this.path = path;
-        this.channel = channel;
-    }
+record ChannelFile(Path path, FileChannel channel) implements DiskFile {
 
     @Override
     public long size() throws IOException {
@@ -56,7 +48,7 @@ final class ChannelFile implements DiskFile {
         return read;
     }
 
-    /** The fsync of the write-ahead log, and of any other file: {@code fdatasync} on Linux. */
+    /** Makes the written data durable. On Linux this is {@code fdatasync}. */
     @Override
     public void sync() throws IOException {
         channel.force(false);

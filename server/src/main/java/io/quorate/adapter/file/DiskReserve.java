@@ -66,11 +66,6 @@ public final class DiskReserve {
         }
     }
 
-    /** A reserve on a disk that is never full. */
-    static DiskReserve unlimited() {
-        return new DiskReserve(() -> Long.MAX_VALUE);
-    }
-
     /**
      * The usable space; unlimited if the file system reports no statistics (a size of 0). Avoids
      * {@code Files.getFileStore}, which reads the mount table on each call.

@@ -1,5 +1,9 @@
 package io.quorate.adapter.file;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
 import io.quorate.replica.journal.DiskFullException;
@@ -8,12 +12,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,24 +70,12 @@ public final class FileDisk implements Disk {
     @Override
     public DiskFile create(String name, long bytes) throws IOException {
         Path path = directory.resolve(name);
-        FileStore store = Files.getFileStore(directory);
-        if (store.getUsableSpace() < bytes) {
+        long free = Files.getFileStore(directory).getUsableSpace();
+        if (free < bytes) {
             throw new DiskFullException(
-                    "no space for "
-                            + bytes
-                            + " bytes in "
-                            + path
-                            + ", only "
-                            + store.getUsableSpace(),
-                    null);
+                    "no space for " + bytes + " bytes in " + path + ", only " + free, null);
         }
-        FileChannel channel =
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE);
-        var file = new ChannelFile(path, channel);
+        var file = new ChannelFile(path, FileChannel.open(path, CREATE_NEW, READ, WRITE));
         try {
             ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes));
             for (long at = 0; at < bytes; at += zeros.limit()) {
@@ -104,12 +94,7 @@ public final class FileDisk implements Disk {
     public DiskFile open(String name) throws IOException {
         Path path = directory.resolve(name);
         return new ChannelFile(
-                path,
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        LinkOption.NOFOLLOW_LINKS));
+                path, FileChannel.open(path, READ, WRITE, LinkOption.NOFOLLOW_LINKS));
     }
 
     @Override
@@ -133,7 +118,7 @@ public final class FileDisk implements Disk {
 
     /** Makes the creation, renaming and deletion of the files in a directory durable. */
     public static void fsync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(directory, READ)) {
             channel.force(true);
         }
     }

@@ -37,11 +37,6 @@ public final class JournalThread implements AutoCloseable {
     private volatile boolean hasFailed;
     private volatile boolean isHalted;
 
-    /** Takes ownership of the journal, without reserving any free disk space. */
-    JournalThread(Journal journal, JournalListener listener) {
-        this(journal, DiskReserve.unlimited(), listener);
-    }
-
     /**
      * Takes ownership of the journal. Nothing happens before {@link #start}.
      *

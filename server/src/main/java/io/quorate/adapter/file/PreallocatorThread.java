@@ -119,7 +119,7 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
         wake.run();
     }
 
-    /** Ends the thread after the current attempt. */
+    /** Ends the thread, and waits until it has finished any segment that it is preallocating. */
     @Override
     public void close() {
         isClosed = true;

@@ -26,7 +26,7 @@ public final class StateThread implements StateWorker.TaskRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateThread.class);
 
-    /** The thread ends after this time without work, so that a quiet group needs none. */
+    /** The thread ends after this time without work, so that an idle group costs no thread. */
     private static final long IDLE_SECONDS_MAX = 5;
 
     /**
@@ -34,7 +34,6 @@ public final class StateThread implements StateWorker.TaskRunner {
      * snapshot.
      */
     public interface Task<T> {
-        /** Runs a task on the state directories. */
         T of(StateDirectories directories) throws IOException;
     }
 

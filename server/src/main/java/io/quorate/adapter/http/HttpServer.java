@@ -19,7 +19,6 @@ import io.quorate.adapter.tls.TlsPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -27,20 +26,11 @@ import java.util.function.Supplier;
  * Serves {@code /livez}, {@code /readyz}, {@code /metrics} and {@code /console} on a thread of its
  * own. Any thread may open and close it. All connections belong to that one thread.
  */
-public final class HttpServer implements AutoCloseable {
+public record HttpServer(EventLoopGroup thread, Channel listener, ConnectionLimit connections)
+        implements AutoCloseable {
 
     /** How many connections may wait to be accepted. */
     private static final int BACKLOG = 128;
-
-    private final EventLoopGroup loop;
-    private final Channel listener;
-    private final ConnectionLimit connections;
-
-    private HttpServer(EventLoopGroup loop, Channel listener, ConnectionLimit connections) {
-        this.loop = loop;
-        this.connections = connections;
-        this.listener = listener;
-    }
 
     /**
      * The content to serve.
@@ -117,11 +107,6 @@ public final class HttpServer implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
-    /** The thread that serves all connections. */
-    public Executor thread() {
-        return loop;
-    }
-
     /** The number of connections that were closed at once because of the limit. */
     public long refused() {
         return connections.refused();
@@ -131,6 +116,6 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         listener.close().awaitUninterruptibly();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

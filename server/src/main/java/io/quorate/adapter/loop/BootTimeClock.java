@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  */
 public final class BootTimeClock implements LongSupplier {
 
-    /** See clock_gettime(2). */
+    /** Linux's id of the clock that includes suspended time; see clock_gettime(2). */
     private static final int CLOCK_BOOTTIME = 7;
 
     private static final long SECOND_NANOS = 1_000_000_000L;

@@ -26,7 +26,10 @@ public final class NodeLoop implements Mailboxes {
     /** How often a stop checks whether all requests are complete. */
     private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** The longest time between two passes, since timers stop while the machine is suspended. */
+    /**
+     * The longest sleep between two passes. Timers stop while the machine is suspended, so the loop
+     * must wake up regularly to notice that time has passed.
+     */
     private static final long IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** After a pass this long, the loop serves its sockets before it runs the next pass. */
@@ -42,7 +45,7 @@ public final class NodeLoop implements Mailboxes {
     private Optional<Future<?>> alarm = Optional.empty();
     private long alarmNanos = Long.MAX_VALUE;
 
-    /** When the next pass should begin at the latest. */
+    /** When the next pass is due. A later start is reported to the scheduler as a delay. */
     private long dueNanos = Long.MAX_VALUE;
 
     /** Initially true, so that no pass runs before {@link #start} runs the first. */
@@ -167,7 +170,7 @@ public final class NodeLoop implements Mailboxes {
         }
     }
 
-    /** The number of inputs that the last pass found. */
+    /** The number of queued inputs, of all replicas, at the last pass of the loop. */
     public int mailboxDepth() {
         return mailboxDepth;
     }

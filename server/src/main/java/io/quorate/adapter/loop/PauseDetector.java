@@ -15,7 +15,9 @@ final class PauseDetector {
     /** The shortest gap that counts as a pause. An idle loop runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
-    /** The time between two ticks. The loop reads its sockets at least once in it. */
+    /**
+     * After a pause, a timer ticks at this interval. The loop reads its sockets between two ticks.
+     */
     static final long TICK_NANOS = 30_000_000;
 
     /**

@@ -9,22 +9,14 @@ import io.quorate.replica.watch.WatchSignal;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Reads past changes for watches on a thread pool. Called on the event loop. */
-public final class WatchReadPool implements WatchPorts {
-
-    private final Executor pool;
-    private final ReplicaMailbox mailbox;
-    private final Consumer<Throwable> fatal;
-
-    /**
-     * @param pool runs the reads; must not be the event loop
-     * @param fatal called with anything that a read throws; it must stop the node
-     */
-    public WatchReadPool(Executor pool, ReplicaMailbox mailbox, Consumer<Throwable> fatal) {
-        this.pool = pool;
-        this.mailbox = mailbox;
-        this.fatal = fatal;
-    }
+/**
+ * Reads past changes for watches on a thread pool. Called on the event loop.
+ *
+ * @param pool runs the reads; must not be the event loop
+ * @param fatal called with anything that a read throws; it must stop the node
+ */
+public record WatchReadPool(Executor pool, ReplicaMailbox mailbox, Consumer<Throwable> fatal)
+        implements WatchPorts {
 
     @Override
     public void read(WatchPageTask work) {

@@ -69,12 +69,12 @@ public final class CallMetrics {
         return timer == null ? LoadStats.Kind.NONE : LoadStats.Kind.of(timer.count(), timer);
     }
 
-    /** A call has ended. */
+    /** Counts a finished call by its gRPC status code. */
     public void handled(String service, String method, String code) {
         handled.computeIfAbsent(new CallLabels(service, method, code), this::counter).increment();
     }
 
-    /** A call with one request and one response has ended. */
+    /** Counts a finished unary call, and records its duration. */
     public void handled(String service, String method, String code, long nanos) {
         handled(service, method, code);
         durations
@@ -82,7 +82,7 @@ public final class CallMetrics {
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The state machine refused a command. */
+    /** Counts a command that the state machine has rejected. */
     public void commandRejected(String reason) {
         rejections.computeIfAbsent(reason, this::rejections).increment();
     }

@@ -46,7 +46,7 @@ public final class DiskMetrics {
                 () -> isFull);
     }
 
-    /** A batch of the journal became durable. */
+    /** Records the size and the latencies of a journal batch that became durable. */
     public void walWrote(long bytes, long writeNanos, long fsyncNanos) {
         walFsync.record(fsyncNanos, TimeUnit.NANOSECONDS);
         walWrite.record(writeNanos, TimeUnit.NANOSECONDS);
@@ -77,7 +77,7 @@ public final class DiskMetrics {
         commit.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The store has flushed its memory. */
+    /** Records how long the store took to flush its memtables. */
     public void flushed(long nanos) {
         flush.record(nanos, TimeUnit.NANOSECONDS);
     }

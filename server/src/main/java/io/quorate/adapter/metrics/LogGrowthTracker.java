@@ -7,10 +7,8 @@ package io.quorate.adapter.metrics;
  */
 final class LogGrowthTracker {
 
-    /** The greatest number of samples. */
     static final int SAMPLES_MAX = 512;
 
-    /** The least time between two samples. */
     static final long INTERVAL_NANOS = 50_000_000;
 
     private final long[] nanos = new long[SAMPLES_MAX];
@@ -19,7 +17,6 @@ final class LogGrowthTracker {
     private int count;
     private long recordedNanos;
 
-    /** Whether it is time to record another sample. */
     synchronized boolean isDue(long nowNanos) {
         return count == 0 || nowNanos - recordedNanos >= INTERVAL_NANOS;
     }

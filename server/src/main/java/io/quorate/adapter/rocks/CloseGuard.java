@@ -22,12 +22,10 @@ final class CloseGuard {
         return false;
     }
 
-    /** Acquires the guard. */
     void acquire() {
         if (!tryAcquire()) throw new IllegalStateException("the store is closed");
     }
 
-    /** Releases the guard. */
     void release() {
         if (activeCalls.decrementAndGet() == CLOSED) LockSupport.unpark(closer);
     }

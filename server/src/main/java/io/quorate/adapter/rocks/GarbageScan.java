@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * its files. This finds the space left by deletes, overwrites and range deletes, even from before a
  * restart.
  */
-final class GarbageScan {
+record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShortOfSpace) {
 
     /** The least garbage that is worth a flush and a compaction. */
     static final long GARBAGE_BYTES_MIN = 8 << 20;
@@ -32,7 +32,7 @@ final class GarbageScan {
      */
     private static final int SHORT_WEIGHT = 4;
 
-    /** The most live bytes that one step scans: half the size of a compaction output file. */
+    /** The most live bytes that one step of the scan reads: half of a compaction's output file. */
     private static final long STEP_BYTES_MAX = 32 << 20;
 
     /** The overhead of a row in an SST file: a sequence number and three lengths. */
@@ -75,16 +75,6 @@ final class GarbageScan {
             long garbage = weighted(storedBytes - liveBytes);
             return garbage >= GARBAGE_BYTES_MIN && garbage >= storedBytes / GARBAGE_PART;
         }
-    }
-
-    private final RocksDB db;
-    private final ColumnFamilyHandle family;
-    private final BooleanSupplier isShortOfSpace;
-
-    GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShortOfSpace) {
-        this.isShortOfSpace = isShortOfSpace;
-        this.db = db;
-        this.family = family;
     }
 
     /**

@@ -40,7 +40,7 @@ final class ManualCompactor implements AutoCloseable {
         DONE
     }
 
-    /** Below this much free space, compaction after deletes is no longer throttled. */
+    /** Below this much free disk space, compaction after deletes runs without pauses. */
     private static final long LOW_SPACE_BYTES = 256 << 20;
 
     /** The largest file that counts as small: half the size of a compaction output file. */
@@ -85,7 +85,10 @@ final class ManualCompactor implements AutoCloseable {
         options.setCanceled(false);
     }
 
-    /** Notes where a written batch may have left garbage. Returns true if a pass is newly due. */
+    /**
+     * Notes in which column families a batch may have left garbage. Returns true if that requests a
+     * new pass.
+     */
     boolean isDueAfter(RocksBatch batch) {
         boolean isNew = false;
         for (FamilyPasses of : families) {
@@ -151,7 +154,7 @@ final class ManualCompactor implements AutoCloseable {
 
         private volatile boolean hasDeletes;
 
-        /** Whether rows were put since the last check, which is about a second ago. */
+        /** Whether rows were written since the last check. Checks come about once a second. */
         private volatile boolean isWritten;
 
         private boolean isRunning;

@@ -25,10 +25,13 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class RocksBudget {
 
-    /** How many times memtable usage is checked while writes fill the memtable budget once. */
+    /** Memtable usage is checked each time that writes add up to the budget divided by this. */
     private static final int CHECKS_PER_FILL = 64;
 
-    /** The share of the budget that active memtables may use. RocksDB itself flushes at 7/8. */
+    /**
+     * The fullest store is flushed once active memtables use this share of the budget. RocksDB's
+     * own threshold is 7/8.
+     */
     private static final double FILLING_PART = 0.75;
 
     /** After a manual compaction step, the thread sleeps this multiple of the step's duration. */
@@ -46,7 +49,9 @@ public final class RocksBudget {
     private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
     private final Executor thread;
     private final Set<RocksStore> awaitingCompaction = ConcurrentHashMap.newKeySet();
-    private final ScheduledThreadPoolExecutor compactionThread;
+    private final ScheduledThreadPoolExecutor compactionThread =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().name("tidying").daemon().factory());
     private int checks;
 
     /** The shared native memory; allocated only while a store is open. */
@@ -72,15 +77,7 @@ public final class RocksBudget {
      *     queued
      */
     RocksBudget(RocksLimits limits, Executor thread) {
-        this(
-                limits,
-                thread,
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().name("tidying").daemon().factory()));
-    }
 
-    RocksBudget(RocksLimits limits, Executor thread, ScheduledThreadPoolExecutor compactionThread) {
-        this.compactionThread = compactionThread;
         this.limits = limits;
         this.files = new OpenFileLimits(limits.openFilesMax());
         this.thread = thread;
@@ -104,7 +101,7 @@ public final class RocksBudget {
         return files.left();
     }
 
-    /** The slot through which batches share one reusable buffer. */
+    /** Holds one spare buffer, which the write batches of all stores reuse. */
     AtomicReference<byte[]> spareBuffer() {
         return spareBuffer;
     }

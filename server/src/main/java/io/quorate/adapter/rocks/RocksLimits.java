@@ -14,8 +14,8 @@ public record RocksLimits(
         long blockCacheBytes, long memtableBytes, int backgroundJobs, int openFilesMax) {
 
     /**
-     * The compaction threads of the process. A store uses one at a time, and one store at a time is
-     * compacted manually. So one thread is always left for the compactions that writes wait for.
+     * The compaction threads of the process. Manual compaction uses at most one of them, so the
+     * other is always free for the automatic compactions that writes wait for.
      */
     public static final int COMPACTION_THREADS = 2;
 

@@ -17,18 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Opens a directory as a store, or explains why that fails. */
 final class RocksOpener {
-
-    /**
-     * The file in which RocksDB keeps the name of its current manifest. Without it there is no
-     * database.
-     */
-    private static final String CURRENT = "CURRENT";
 
     private RocksOpener() {}
 
@@ -74,7 +69,7 @@ final class RocksOpener {
             db = openFunction.open(options, directory.toString(), families, handles);
         } catch (RocksDBException failure) {
             tuning.close();
-            throw openFailure(directory, failure);
+            throw new StoreOpenException(directory, failure.getMessage(), failure);
         }
         RocksStore store =
                 new RocksStore(db, tuning, handles.toArray(new ColumnFamilyHandle[0]), listener);
@@ -95,27 +90,24 @@ final class RocksOpener {
         return family.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether there is a database. If there are files but no CURRENT, the database is corrupt. */
+    /**
+     * Whether the directory holds a database. RocksDB names its current manifest in the file
+     * CURRENT, so a manifest without that file means corruption.
+     */
     private static boolean exists(Path directory) throws StoreOpenException {
+        Path orphan;
         try {
             Files.createDirectories(directory);
-            if (Files.exists(directory.resolve(CURRENT))) return true;
-            try (var files = Files.list(directory)) {
-                Optional<String> orphan =
-                        files.map(file -> file.getFileName().toString())
-                                .filter(name -> name.startsWith("MANIFEST-"))
-                                .findFirst();
-                if (orphan.isEmpty()) return false;
-                throw new StoreOpenException(
-                        directory,
-                        "it has a " + orphan.get() + ", and " + CURRENT + " is missing",
-                        null);
+            if (Files.exists(directory.resolve("CURRENT"))) return true;
+            try (var manifests = Files.newDirectoryStream(directory, "MANIFEST-*")) {
+                Iterator<Path> found = manifests.iterator();
+                if (!found.hasNext()) return false;
+                orphan = found.next().getFileName();
             }
-        } catch (StoreOpenException known) {
-            throw known;
         } catch (IOException failure) {
             throw new StoreOpenException(directory, failure.toString(), failure);
         }
+        throw new StoreOpenException(directory, "it has a " + orphan + ", and CURRENT is missing");
     }
 
     private static void requireKnownFamilies(Path directory) throws StoreOpenException {
@@ -124,12 +116,12 @@ final class RocksOpener {
         try (Options options = new Options()) {
             found = RocksDB.listColumnFamilies(options, directory.toString());
         } catch (RocksDBException failure) {
-            throw openFailure(directory, failure);
+            throw new StoreOpenException(directory, failure.getMessage(), failure);
         }
         for (byte[] name : found) {
             if (known.stream().anyMatch(family -> Arrays.equals(family, name))) continue;
             String shown = new String(name, StandardCharsets.UTF_8);
-            throw new StoreOpenException(directory, "unknown family " + shown, null);
+            throw new StoreOpenException(directory, "unknown family " + shown);
         }
     }
 
@@ -139,16 +131,7 @@ final class RocksOpener {
         if (row.isEmpty()) return;
         int format = RowLayout.format(row.get());
         if (format <= RowLayout.FORMAT) return;
-        throw new StoreOpenException(
-                directory,
-                "it has format "
-                        + format
-                        + ", and this release reads up to format "
-                        + RowLayout.FORMAT,
-                null);
-    }
-
-    private static StoreOpenException openFailure(Path directory, RocksDBException failure) {
-        return new StoreOpenException(directory, failure.getMessage(), failure);
+        String why = "it has format %s, and this release reads up to format %s";
+        throw new StoreOpenException(directory, why.formatted(format, RowLayout.FORMAT));
     }
 }

@@ -11,7 +11,6 @@ import io.quorate.core.store.StoreView;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -41,9 +40,9 @@ import java.util.function.Predicate;
 public final class RocksStore implements Store {
 
     /**
-     * Only one in this many gets fills the block cache. Hot keys are cached above this store. Under
-     * uniformly random reads no block is needed again soon, and an eviction costs as much as a
-     * read. Sequential reads still find most blocks cached.
+     * Only one get in this many adds its block to the block cache. Hot keys have their own cache
+     * above this store. Under uniformly random reads no block is needed again soon, and an eviction
+     * costs as much as a read. Sequential reads still find most blocks cached.
      */
     private static final int GETS_PER_CACHE_FILL = 8;
 
@@ -75,16 +74,6 @@ public final class RocksStore implements Store {
         this.listener = listener;
         this.compactor = new ManualCompactor(db, this::handle);
         this.familyIds = Arrays.stream(handles).mapToInt(ColumnFamilyHandle::getID).toArray();
-    }
-
-    /** Opens the store in a directory, which is created if it is missing. */
-    public static RocksStore open(Path directory) throws StoreOpenException {
-        return open(directory, RocksLimits.DEFAULT);
-    }
-
-    /** Opens the store in a directory, which is created if it is missing. */
-    public static RocksStore open(Path directory, RocksLimits limits) throws StoreOpenException {
-        return RocksOpener.open(directory, new RocksBudget(limits), StoreListener.NONE);
     }
 
     @Override
@@ -144,7 +133,7 @@ public final class RocksStore implements Store {
     }
 
     private long delayedRate() {
-        return readProperty((_, _) -> db.getLongProperty("rocksdb.actual-delayed-write-rate"))
+        return readProperty(_ -> db.getLongProperty("rocksdb.actual-delayed-write-rate"))
                 .orElse(0L);
     }
 
@@ -156,9 +145,11 @@ public final class RocksStore implements Store {
 
     /** The size of all memtables. */
     long unflushedBytes() {
-        return readProperty(
-                        (_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"))
-                .orElse(0L);
+        return sumOverFamilies("rocksdb.cur-size-all-mem-tables");
+    }
+
+    private long sumOverFamilies(String property) {
+        return readProperty(_ -> db.getAggregatedLongProperty(property)).orElse(0L);
     }
 
     @Override
@@ -173,7 +164,6 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** A view was closed. */
     void unregister(RocksView view) {
         views.remove(view);
     }
@@ -285,11 +275,9 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** The size of the memtables that take writes. */
+    /** The size of the active memtables, which excludes those that are being flushed. */
     long activeMemtableBytes() {
-        return readProperty(
-                        (_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-active-mem-table"))
-                .orElse(0L);
+        return sumOverFamilies("rocksdb.cur-size-active-mem-table");
     }
 
     /** Starts a background flush of the active memtables. Returns false if it could not. */
@@ -354,14 +342,14 @@ public final class RocksStore implements Store {
     }
 
     boolean isClosed() {
-        return readProperty((_, _) -> true).isEmpty();
+        return readProperty(_ -> true).isEmpty();
     }
 
     /** Reads properties of the open database; empty if it is closed. */
-    <T> Optional<T> readProperty(PropertyReader<T> readProperty) {
+    <T> Optional<T> readProperty(PropertyReader<T> reader) {
         if (!guard.tryAcquire()) return Optional.empty();
         try {
-            return Optional.of(readProperty.read(db, handles));
+            return Optional.of(reader.read(db));
         } catch (RocksDBException failure) {
             throw failed("a property", failure);
         } finally {
@@ -369,32 +357,8 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Reads RocksDB properties from an open database. */
     interface PropertyReader<T> {
-        T read(RocksDB db, ColumnFamilyHandle[] handles) throws RocksDBException;
-    }
-
-    /** Changes options of a family in an open store. Tests use it to force stalls. */
-    void setOptions(ColumnFamily family, MutableColumnFamilyOptions options)
-            throws RocksDBException {
-        guard.acquire();
-        try {
-            db.setOptions(handle(family), options);
-        } finally {
-            guard.release();
-        }
-    }
-
-    /** RocksDB's report on a family's files, flushes and compactions, for tuning. */
-    String describe(ColumnFamily family) {
-        guard.acquire();
-        try {
-            return db.getProperty(handle(family), "rocksdb.cfstats-no-file-histogram");
-        } catch (RocksDBException failure) {
-            throw failed("a property", failure);
-        } finally {
-            guard.release();
-        }
+        T read(RocksDB db) throws RocksDBException;
     }
 
     @Override
@@ -426,15 +390,13 @@ public final class RocksStore implements Store {
     }
 
     private static boolean wouldWait(RocksDBException failure) {
-        return failure.getStatus() != null
-                        && failure.getStatus().getCode() == Status.Code.Incomplete
-                || isNoSpace(failure);
+        Status status = failure.getStatus();
+        return (status != null && status.getCode() == Status.Code.Incomplete) || isNoSpace(failure);
     }
 
     static boolean isNoSpace(RocksDBException failure) {
-        boolean isFull =
-                failure.getStatus() != null
-                        && failure.getStatus().getSubCode() == Status.SubCode.NoSpace;
+        Status status = failure.getStatus();
+        boolean isFull = status != null && status.getSubCode() == Status.SubCode.NoSpace;
         return isFull || isOverQuota(failure);
     }
 

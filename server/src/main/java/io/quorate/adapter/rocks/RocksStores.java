@@ -1,10 +1,18 @@
 package io.quorate.adapter.rocks;
 
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreStats;
 import io.quorate.replica.storage.StoreFactory;
 
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,7 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** RocksDB databases, in the subdirectories of one directory. */
 public final class RocksStores implements StoreFactory {
 
-    /** Minimal limits, for opening a read-only copy to read a single row. */
+    /** Minimal limits, for a read-only copy that is opened only to inspect it. */
     private static final RocksLimits SMALL = new RocksLimits(1L << 20, 1L << 20, 1, 16);
 
     private final Path root;
@@ -34,11 +42,39 @@ public final class RocksStores implements StoreFactory {
     }
 
     /**
-     * The statistics of the live database; empty if none is open. That is the one that has been
-     * open for longest, because an incoming state is opened beside it.
+     * The statistics of the live database; empty if none is open. The live database is the oldest
+     * open one, because an incoming snapshot is opened beside it.
      */
     public Optional<StoreStats> stats() {
-        return opened.stream().flatMap(store -> RocksStats.of(store).stream()).findFirst();
+        return opened.stream().flatMap(store -> statsOf(store).stream()).findFirst();
+    }
+
+    /** Reads a store's statistics from RocksDB's properties; empty if the store is closed. */
+    static Optional<StoreStats> statsOf(RocksStore store) {
+        return store.readProperty(db -> stats(db, store));
+    }
+
+    private static StoreStats stats(RocksDB db, RocksStore store) throws RocksDBException {
+        List<StoreStats.Family> families = new ArrayList<>();
+        for (ColumnFamily family : ColumnFamily.values()) {
+            ColumnFamilyHandle handle = store.handle(family);
+            families.add(
+                    new StoreStats.Family(
+                            family.name().toLowerCase(Locale.ROOT),
+                            db.getLongProperty(handle, "rocksdb.estimate-num-keys"),
+                            db.getLongProperty(handle, "rocksdb.live-sst-files-size"),
+                            Long.parseLong(db.getProperty(handle, "rocksdb.num-files-at-level0")),
+                            db.getLongProperty(handle, "rocksdb.cur-size-all-mem-tables"),
+                            db.getLongProperty(
+                                    handle, "rocksdb.estimate-pending-compaction-bytes")));
+        }
+        return new StoreStats(
+                families,
+                db.getLongProperty("rocksdb.block-cache-usage"),
+                db.getLongProperty("rocksdb.num-running-flushes"),
+                db.getLongProperty("rocksdb.num-running-compactions"),
+                db.getLongProperty("rocksdb.is-write-stopped") != 0,
+                db.getLongProperty("rocksdb.background-errors"));
     }
 
     /** Whether a disk quota has stopped a database until it is reopened. Any thread may ask. */

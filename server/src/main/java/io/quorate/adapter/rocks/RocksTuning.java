@@ -68,7 +68,6 @@ final class RocksTuning implements AutoCloseable {
         return budget;
     }
 
-    /** Options of the whole database. */
     DBOptions database() {
         Env.getDefault().incBackgroundThreadsIfNeeded(RocksLimits.COMPACTION_THREADS, Priority.LOW);
         DBOptions options = own(new DBOptions());
@@ -95,7 +94,6 @@ final class RocksTuning implements AutoCloseable {
         return options;
     }
 
-    /** Options of one family. */
     ColumnFamilyOptions family(ColumnFamily family) {
         ColumnFamilyOptions options = own(new ColumnFamilyOptions());
         options.setWriteBufferSize(limits.memtableBytes() / MEMTABLES_AT_ONCE)

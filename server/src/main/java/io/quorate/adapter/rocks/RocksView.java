@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A RocksDB snapshot. For one thread at a time. When another thread closes the store, it waits for
- * a call in progress, and then releases the view.
+ * A RocksDB snapshot. For one thread at a time. If another thread closes the store, that thread
+ * waits for any call in progress, and then releases this view.
  */
 final class RocksView implements StoreView {
 
@@ -65,7 +65,7 @@ final class RocksView implements StoreView {
         }
     }
 
-    /** A cursor was closed. The caller must hold the close guard. */
+    /** Forgets a closed cursor. The caller must hold the close guard. */
     void unregister(RocksCursor cursor) {
         cursors.remove(cursor);
     }

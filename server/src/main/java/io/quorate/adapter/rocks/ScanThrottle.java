@@ -1,8 +1,8 @@
 package io.quorate.adapter.rocks;
 
 /**
- * Spaces the passes of {@link GarbageScan} over one family, so that they take a small part of a
- * processor. For one thread at a time.
+ * Enforces pauses between the passes of {@link GarbageScan} over one column family, so that they
+ * use little CPU. For one thread at a time.
  */
 final class ScanThrottle {
 
@@ -31,7 +31,7 @@ final class ScanThrottle {
         workedNanos = 0;
     }
 
-    /** A step of the pass has ended. */
+    /** Adds one step's duration to the working time of the pass. */
     void worked(long begunNanos, long nowNanos) {
         endedNanos = nowNanos;
         workedNanos += nowNanos - begunNanos;

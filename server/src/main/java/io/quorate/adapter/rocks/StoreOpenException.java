@@ -11,6 +11,10 @@ public final class StoreOpenException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
+    StoreOpenException(Path directory, String detail) {
+        this(directory, detail, null);
+    }
+
     StoreOpenException(Path directory, String detail, Throwable cause) {
         super("cannot open the store in " + directory + ": " + detail, cause);
     }

@@ -39,7 +39,7 @@ final class CertificateStore {
         return current;
     }
 
-    /** How many different sets of files were refused. */
+    /** How many different sets of certificate files the reloads have rejected. */
     long failures() {
         return failures;
     }

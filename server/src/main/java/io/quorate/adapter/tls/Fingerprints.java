@@ -63,13 +63,8 @@ final class Fingerprints {
             byte[] algorithm = signatureAlgorithm(body);
             List<String> all = new ArrayList<>(List.of(of(certificate)));
             for (byte[] signature : signatures(certificate)) {
-                all.add(
-                        sha256(
-                                encode(
-                                        SEQUENCE,
-                                        body,
-                                        algorithm,
-                                        encode(BIT_STRING, new byte[1], signature))));
+                byte[] bits = encode(BIT_STRING, new byte[1], signature);
+                all.add(sha256(encode(SEQUENCE, body, algorithm, bits)));
             }
             return all.stream().distinct().toList();
         } catch (GeneralSecurityException impossible) {
@@ -89,16 +84,11 @@ final class Fingerprints {
         byte[] shown = certificate.getSignature();
         if (!certificate.getSigAlgOID().startsWith(ECDSA_OIDS)) return List.of(shown);
         ByteBuffer pair = content(ByteBuffer.wrap(shown));
-        var r = new BigInteger(1, bytes(content(pair)));
+        byte[] r = encode(INTEGER, new BigInteger(1, bytes(content(pair))).toByteArray());
         var s = new BigInteger(1, bytes(content(pair)));
         return Stream.concat(Stream.of(s), ORDERS.stream().map(n -> n.subtract(s)))
                 .filter(each -> each.signum() > 0)
-                .map(
-                        each ->
-                                encode(
-                                        SEQUENCE,
-                                        encode(INTEGER, r.toByteArray()),
-                                        encode(INTEGER, each.toByteArray())))
+                .map(each -> encode(SEQUENCE, r, encode(INTEGER, each.toByteArray())))
                 .toList();
     }
 

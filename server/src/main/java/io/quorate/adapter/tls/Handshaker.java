@@ -84,7 +84,10 @@ final class Handshaker implements AutoCloseable {
         }
     }
 
-    /** Runs a handshake task, unless its connection has closed. Each has one task at a time. */
+    /**
+     * Runs a handshake task, unless its connection has closed. The queue is bounded, because a
+     * connection has one task at a time.
+     */
     private void execute(Channel connection, Runnable task) {
         try {
             thread.execute(

@@ -109,12 +109,12 @@ public final class NodeTls implements AutoCloseable {
         return ports.get(port);
     }
 
-    /** Dials the peer ports of other members. */
+    /** Adds TLS to connections to the peer ports of other members. */
     public TlsDialler toPeers() {
         return toPeers;
     }
 
-    /** Dials the client ports of members, this node's too. */
+    /** Adds TLS to connections to the client port of any member, including this node. */
     public TlsDialler toClientPorts() {
         return toClientPorts;
     }
@@ -137,19 +137,17 @@ public final class NodeTls implements AutoCloseable {
 
     private static Optional<Instant> expiry(
             Optional<CertificateStore> store, Function<CertificateFiles, Optional<PemFile>> which) {
-        return store.map(CertificateStore::current)
-                .flatMap(
-                        now ->
-                                which.apply(now.files())
-                                        .map(file -> now.expiries().get(file.path())));
+        if (store.isEmpty()) return Optional.empty();
+        TlsContext now = store.get().current();
+        return which.apply(now.files()).map(file -> now.expiries().get(file.path()));
     }
 
-    /** How often new files were refused. */
+    /** How often a reload has rejected new certificate files. */
     public long reloadFailures() {
         return stores.stream().mapToLong(CertificateStore::failures).sum();
     }
 
-    /** Whether the files on the disk are refused, so that this node could not start again. */
+    /** Whether the certificate files on the disk are invalid, so that a restart would fail. */
     public boolean isReloadFailing() {
         return stores.stream().anyMatch(CertificateStore::isFailing);
     }

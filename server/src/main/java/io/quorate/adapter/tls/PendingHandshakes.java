@@ -51,7 +51,10 @@ final class PendingHandshakes {
         return true;
     }
 
-    /** Tracks one connection. It precedes the TLS handler, so closing does not wait for TLS. */
+    /**
+     * Tracks one connection. This handler comes before the TLS handler in the pipeline, so that it
+     * can close the socket without a TLS shutdown.
+     */
     final class Entry extends ChannelInboundHandlerAdapter {
 
         private ChannelHandlerContext context;
@@ -107,7 +110,7 @@ final class PendingHandshakes {
             return true;
         }
 
-        /** Whether this class has closed the connection, and counted that. */
+        /** Whether a limit has closed the connection, so that its failure is already counted. */
         boolean hasFailed() {
             return hasFailed;
         }

@@ -27,7 +27,7 @@ public enum Port {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The flag that sets its {@link TlsMode}. */
+    /** The flag that sets the port's {@link TlsMode}, such as {@code --peer-tls}. */
     public String flag() {
         return "--" + word() + "-tls";
     }

@@ -7,7 +7,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /** Tells TLS, HTTP/2 and HTTP/1.1 apart by the first two bytes, and then leaves the pipeline. */
-final class ProtocolDetector extends ByteToMessageDecoder {
+abstract class ProtocolDetector extends ByteToMessageDecoder {
 
     /** The content type of a record that begins a handshake (RFC 8446, section 5.1). */
     private static final byte TLS_HANDSHAKE = 22;
@@ -18,21 +18,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
      */
     private static final short HTTP_2_PREFACE = ('P' << 8) | 'R';
 
-    /** Handles a connection once its protocol is known. Each method returns false to refuse it. */
-    interface Routes {
-
-        /** Handles a TLS connection. May add handlers after {@code context}. */
-        boolean tls(ChannelHandlerContext context);
-
-        boolean plain(ChannelHandlerContext context, Protocol protocol);
-    }
-
-    private final Routes routes;
     private boolean isRefused;
 
-    ProtocolDetector(Routes routes) {
-        this.routes = routes;
-    }
+    /** Handles TLS, and may add handlers after {@code context}. Returns false to refuse it. */
+    abstract boolean tls(ChannelHandlerContext context);
+
+    /** Handles a connection without TLS. Returns false to refuse it. */
+    abstract boolean plain(ChannelHandlerContext context, Protocol protocol);
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
@@ -45,8 +37,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     private boolean route(ChannelHandlerContext context, ByteBuf in) {
-        if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE) return routes.tls(context);
+        if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE) return tls(context);
         boolean isHttp2 = in.getShort(in.readerIndex()) == HTTP_2_PREFACE;
-        return routes.plain(context, isHttp2 ? Protocol.HTTP_2 : Protocol.HTTP_1);
+        return plain(context, isHttp2 ? Protocol.HTTP_2 : Protocol.HTTP_1);
     }
 }

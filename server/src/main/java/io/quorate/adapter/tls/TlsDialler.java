@@ -76,9 +76,8 @@ public final class TlsDialler {
             Channel connection, Optional<Identity> found, Optional<NodeId> wanted) {
         Optional<String> name = found.flatMap(Identity::node);
         if (name.isPresent() && wanted.map(NodeId::name).orElse(name.get()).equals(name.get())) {
-            connection
-                    .pipeline()
-                    .fireUserEventTriggered(new Negotiated(Protocol.HTTP_2, true, found));
+            var negotiated = new Negotiated(Protocol.HTTP_2, true, found);
+            connection.pipeline().fireUserEventTriggered(negotiated);
             return;
         }
         String why =

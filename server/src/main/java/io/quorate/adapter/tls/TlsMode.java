@@ -2,10 +2,10 @@ package io.quorate.adapter.tls;
 
 /** What a port accepts, and how this node dials the same port of other members. */
 public enum TlsMode {
-    /** Plain text. */
+    /** Only plain text. */
     OFF,
-    /** TLS and plain text. The node dials TLS, and plain text if the other end knows no TLS. */
+    /** Accepts both. Outgoing connections use TLS, or plain text if the other end has no TLS. */
     BOTH,
-    /** TLS. */
+    /** Only TLS. */
     ONLY
 }

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import io.quorate.adapter.tls.TrustedCas.Usage;
 
 import java.time.Duration;
 import java.util.List;
@@ -55,16 +56,6 @@ public final class TlsPort {
         this.pending = new PendingHandshakes(failures, timeout);
     }
 
-    /** A port without TLS. */
-    public static TlsPort plain(Port port) {
-        return new TlsPort(
-                port,
-                TlsMode.OFF,
-                TlsSettings.ClientCerts.ASK,
-                Optional.empty(),
-                PendingHandshakes.TIMEOUT);
-    }
-
     public TlsMode mode() {
         return mode;
     }
@@ -76,7 +67,7 @@ public final class TlsPort {
     /** The first handlers of a new connection. Add them before any that read or write data. */
     public ChannelHandler[] newHandlers() {
         PendingHandshakes.Entry entry = pending.new Entry();
-        var detector = new ProtocolDetector(new Admission(entry));
+        var detector = new Admission(entry);
         return mode == TlsMode.OFF
                 ? new ChannelHandler[] {detector}
                 : new ChannelHandler[] {entry, detector};
@@ -90,19 +81,8 @@ public final class TlsPort {
         return pending.evictOldest();
     }
 
-    private void askForCertificate(SSLEngine engine) {
-        switch (port) {
-            case CLIENT -> {
-                if (clientCerts == TlsSettings.ClientCerts.DEMAND) engine.setNeedClientAuth(true);
-                else engine.setWantClientAuth(true);
-            }
-            case PEER -> engine.setNeedClientAuth(true);
-            case HTTP -> {} // A browser would ask its user to choose one.
-        }
-    }
-
     /** Admits or refuses one incoming connection. */
-    private final class Admission implements ProtocolDetector.Routes {
+    private final class Admission extends ProtocolDetector {
 
         private final PendingHandshakes.Entry entry;
 
@@ -118,7 +98,7 @@ public final class TlsPort {
          * probes.
          */
         @Override
-        public boolean plain(ChannelHandlerContext context, Protocol protocol) {
+        boolean plain(ChannelHandlerContext context, Protocol protocol) {
             if (mode != TlsMode.ONLY || port == Port.HTTP) {
                 entry.finish();
                 context.fireUserEventTriggered(Negotiated.plain(protocol));
@@ -136,7 +116,7 @@ public final class TlsPort {
         }
 
         @Override
-        public boolean tls(ChannelHandlerContext context) {
+        boolean tls(ChannelHandlerContext context) {
             if (handshaker.isEmpty()) {
                 String why = "it speaks TLS, and " + port.flag() + " is off";
                 failures.add(HandshakeFailure.TLS_OFF, context.channel(), why);
@@ -148,11 +128,7 @@ public final class TlsPort {
             Future<Optional<Identity>> result =
                     handshaker
                             .get()
-                            .begin(
-                                    context,
-                                    TrustedCas.Usage.SERVER,
-                                    port.protocols(),
-                                    this::configure);
+                            .begin(context, Usage.SERVER, port.protocols(), this::configure);
             result.addListener(
                     done -> {
                         if (done.isSuccess()) admit(context, result.getNow());
@@ -162,9 +138,16 @@ public final class TlsPort {
         }
 
         private void configure(SSLEngine engine) {
-            askForCertificate(engine);
-            if (port == Port.CLIENT)
-                engine.setHandshakeApplicationProtocolSelector((_, offered) -> choose(offered));
+            switch (port) {
+                case CLIENT -> {
+                    if (clientCerts == TlsSettings.ClientCerts.DEMAND)
+                        engine.setNeedClientAuth(true);
+                    else engine.setWantClientAuth(true);
+                    engine.setHandshakeApplicationProtocolSelector((_, offered) -> choose(offered));
+                }
+                case PEER -> engine.setNeedClientAuth(true);
+                case HTTP -> {} // If asked for a certificate, a browser makes its user choose one.
+            }
         }
 
         /**
@@ -178,9 +161,9 @@ public final class TlsPort {
         }
 
         /**
-         * Passes a connection on after its handshake. At the peer port, a connection without a node
-         * certificate remains under the time and byte limits of a handshake, and stays open only to
-         * receive its refusal.
+         * Hands a connection to the later handlers after its handshake. At the peer port, a
+         * connection without a node certificate keeps the time and byte limits of a handshake, and
+         * stays open only to be told that it is refused.
          */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =
@@ -191,10 +174,8 @@ public final class TlsPort {
                             .findAny()
                             .orElse(port.protocols().getFirst());
             if (port != Port.PEER || identity.flatMap(Identity::node).isPresent()) entry.finish();
-            context.pipeline()
-                    .fireUserEventTriggered(
-                            new Negotiated(
-                                    offersBoth ? Protocol.MIXED_HTTP_2 : protocol, true, identity));
+            if (offersBoth) protocol = Protocol.MIXED_HTTP_2;
+            context.pipeline().fireUserEventTriggered(new Negotiated(protocol, true, identity));
         }
 
         private void refuse(ChannelHandlerContext context, Throwable cause) {

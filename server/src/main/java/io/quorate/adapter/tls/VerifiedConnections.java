@@ -39,7 +39,7 @@ final class VerifiedConnections {
     }
 
     /**
-     * Adds a connection whose handshake has succeeded, and tells who is at its other end.
+     * Adds a connection whose handshake has succeeded, and returns the identity of its other end.
      *
      * @throws CertificateException if it has resumed a session whose certificate has expired
      */
@@ -86,7 +86,10 @@ final class VerifiedConnections {
         }
     }
 
-    /** Closes gracefully, then by force: after GOAWAY, HTTP/2 would wait for all its streams. */
+    /**
+     * Closes a connection gracefully, and by force after the grace period. Otherwise HTTP/2 would
+     * wait for all its streams to end.
+     */
     private static void close(Channel connection) {
         var _ = connection.close();
         Runnable cut = () -> connection.unsafe().close(connection.voidPromise());

@@ -17,9 +17,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Seals datagrams with AES-GCM. A member that accepts a link over TLS draws a key for the datagrams
- * of that link's sender, and sends it back on the link. So a key has one sender, whose counter is
- * the nonce, and it ends with the link. Owned by the loop.
+ * Encrypts datagrams with AES-GCM. A member that accepts a peer connection over TLS generates a key
+ * for that peer's datagrams, and sends it back on the connection. So each key has one sender, whose
+ * counter is the nonce, and the key is revoked when the connection closes. Owned by the event loop.
  *
  * <pre>
  * datagram = number of the key (4), format (1), counter (8), encrypted message, tag (16)

@@ -17,7 +17,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Gives {@link Swim} a clock, a timer and its two transports. Owned by the loop. */
+/**
+ * Runs {@link Swim} with a real clock, a timer, and two transports: UDP, and the TCP connections to
+ * the peers. Owned by the event loop.
+ */
 public final class FailureDetector {
 
     /** What the detector needs of its node. Called on the loop. */
@@ -29,10 +32,12 @@ public final class FailureDetector {
         /** Sends a message on the link to the member, if that is open. */
         void sendOnLink(NodeId member, ByteBuffer message);
 
-        /** The peers to report in the next {@link SwimInput.Tick}. */
+        /**
+         * The peers that have recently sent other messages than probes, which shows that they are
+         * alive.
+         */
         List<NodeId> activePeers();
 
-        /** A member's liveness has changed. */
         void livenessChanged(SwimEffect.LivenessChanged change);
 
         /** Reports a dropped message: invalid, from another cluster, or with a false sender. */

@@ -8,16 +8,16 @@ final class ReplayWindow {
 
     private long highest;
 
-    /** Bit n stands for the counter that lies n behind the highest. */
+    /** Bit n is set if the counter {@code highest - n} has been received. */
     private long seen = 1;
 
-    /** Whether the counter has not come yet, and is not too old to tell. */
+    /** Whether a counter is unseen. One that is older than the window counts as seen. */
     boolean isNew(long counter) {
         if (counter > highest) return true;
         return counter > highest - Long.SIZE && (seen & (1L << (highest - counter))) == 0;
     }
 
-    /** Adds a new counter, once its datagram has proved genuine. */
+    /** Marks a counter as seen. Call this only after its datagram is authenticated. */
     void add(long counter) {
         if (counter > highest) {
             seen = counter - highest < Long.SIZE ? seen << (counter - highest) : 0;

@@ -16,7 +16,8 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of a message. Numbers are big-endian. An id or a list begins with its length in a byte.
+ * Encodes and decodes the messages of the SWIM failure detector. Numbers are big-endian. An id or a
+ * list begins with its length in one byte.
  *
  * <pre>
  * message = CRC-32C of the rest (4), format (1), cluster (8), from, to, kind (1), probe, updates

@@ -77,6 +77,7 @@ final class JournalBenchmark {
         try (var thread =
                 new JournalThread(
                                 Journal.open(FileDisk.open(directory), JournalLimits.defaults()),
+                                new DiskReserve(() -> Long.MAX_VALUE),
                                 listener)
                         .start()) {
             long index = 1;

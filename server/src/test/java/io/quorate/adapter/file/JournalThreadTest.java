@@ -33,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 
 class JournalThreadTest {
 
+    private static final DiskReserve NEVER_FULL = new DiskReserve(() -> Long.MAX_VALUE);
+
     private static final GroupId G1 = new GroupId(1);
     private static final GroupId G2 = new GroupId(2);
     private static final JournalLimits SMALL = new JournalLimits(64 << 10, 8 << 10);
@@ -118,7 +120,7 @@ class JournalThreadTest {
     @Test
     void waitingWritesOfAllGroupsShareOneBatchAndOneFsync() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
-        try (var thread = new JournalThread(Journal.open(disk, SMALL), ears)) {
+        try (var thread = new JournalThread(Journal.open(disk, SMALL), NEVER_FULL, ears)) {
             for (int i = 1; i <= 20; i++) {
                 to(thread).persist(G1, persist(i));
                 to(thread).persist(G2, persist(i));
@@ -133,7 +135,9 @@ class JournalThreadTest {
 
     @Test
     void afterAHaltNothingMoreIsWritten() throws Exception {
-        try (var thread = new JournalThread(Journal.open(FileDisk.open(directory), SMALL), ears)) {
+        try (var thread =
+                new JournalThread(
+                        Journal.open(FileDisk.open(directory), SMALL), NEVER_FULL, ears)) {
             to(thread).persist(G1, persist(1));
             thread.halt();
             thread.start();
@@ -151,7 +155,7 @@ class JournalThreadTest {
         // The disk has no space for a segment ahead, so that no other fsync takes the fault.
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
-        try (var thread = new JournalThread(journal, ears).start()) {
+        try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
             to(thread).persist(G1, persist(1));
             ears.until(new Told.Persisted(G1, 1));
@@ -173,7 +177,7 @@ class JournalThreadTest {
         var disk = new FaultyDisk(FileDisk.open(directory));
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
-        try (var thread = new JournalThread(journal, ears).start()) {
+        try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
             disk.failNextWrite();
             to(thread).persist(G1, persist(1));
@@ -200,7 +204,7 @@ class JournalThreadTest {
         var disk = new FaultyDisk(FileDisk.open(directory));
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
-        try (var thread = new JournalThread(journal, ears).start()) {
+        try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
             int last = 2_000;
             for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
@@ -226,7 +230,7 @@ class JournalThreadTest {
         disk.full(true);
         int last = 2_000;
         var base = new LogId(9, last + 10);
-        try (var thread = new JournalThread(journal, ears).start()) {
+        try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
             for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
             to(thread)
@@ -250,7 +254,7 @@ class JournalThreadTest {
     @Test
     void whatWasReleasedGivesItsSegmentsBack() throws Exception {
         Journal journal = Journal.open(FileDisk.open(directory), SMALL);
-        try (var thread = new JournalThread(journal, ears).start()) {
+        try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             for (int i = 1; i <= 5_000; i++) to(thread).persist(G1, persist(i));
             ears.until(new Told.Persisted(G1, 5_000));
             to(thread).release(G1, 5_000);
@@ -298,7 +302,7 @@ class JournalThreadTest {
     }
 
     private JournalThread thread(Disk disk) throws Exception {
-        return new JournalThread(Journal.open(disk, SMALL), ears).start();
+        return new JournalThread(Journal.open(disk, SMALL), NEVER_FULL, ears).start();
     }
 
     private static Effect.Persist persist(int index) {

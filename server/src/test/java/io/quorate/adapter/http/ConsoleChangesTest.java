@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.http.Console.Outcome;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.adapter.tls.Port;
-import io.quorate.adapter.tls.TlsPort;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +43,7 @@ class ConsoleChangesTest {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        TlsPort.plain(Port.HTTP),
+                        PlainPorts.of(Port.HTTP),
                         new HttpServer.Pages(
                                 NEVER,
                                 NEVER,
@@ -108,7 +108,7 @@ class ConsoleChangesTest {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        TlsPort.plain(Port.HTTP),
+                        PlainPorts.of(Port.HTTP),
                         new HttpServer.Pages(
                                 NEVER,
                                 NEVER,

@@ -3,8 +3,8 @@ package io.quorate.adapter.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.adapter.tls.Port;
-import io.quorate.adapter.tls.TlsPort;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,7 +69,7 @@ class ConsoleRoutesTest {
     private static HttpServer serve(Console console) throws IOException {
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                TlsPort.plain(Port.HTTP),
+                PlainPorts.of(Port.HTTP),
                 new HttpServer.Pages(
                         NEVER,
                         NEVER,

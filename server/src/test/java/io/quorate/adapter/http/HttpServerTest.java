@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.http.HealthProbe.Result;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.adapter.tls.Port;
-import io.quorate.adapter.tls.TlsPort;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -263,7 +263,7 @@ class HttpServerTest {
                         () ->
                                 HttpServer.open(
                                         taken,
-                                        TlsPort.plain(Port.HTTP),
+                                        PlainPorts.of(Port.HTTP),
                                         pages(),
                                         HttpLimits.of(4)));
         String why = refused.getMessage();
@@ -275,7 +275,7 @@ class HttpServerTest {
     void aClosedServerFreesItsPort() throws IOException {
         HttpServer server = open();
         server.close();
-        HttpServer.open(server.address(), TlsPort.plain(Port.HTTP), pages(), limits).close();
+        HttpServer.open(server.address(), PlainPorts.of(Port.HTTP), pages(), limits).close();
     }
 
     private HttpServer.Pages pages() {
@@ -294,7 +294,7 @@ class HttpServerTest {
         var server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        TlsPort.plain(Port.HTTP),
+                        PlainPorts.of(Port.HTTP),
                         pages(),
                         limits);
         servers.add(server);

@@ -50,12 +50,17 @@ final class ApplyBenchmark {
         Path directory = Files.createTempDirectory(Path.of(args[0]), "apply");
         int puts = args.length > 1 ? Integer.parseInt(args[1]) : PUTS_A_ROUND_DEFAULT;
         int cacheBytes = args.length > 2 ? Integer.parseInt(args[2]) : LatestCache.BYTES_DEFAULT;
-        try (RocksStore store = RocksStore.open(directory)) {
+        try (RocksStore store = TestStores.open(directory)) {
             var benchmark = new ApplyBenchmark(store, cacheBytes);
             benchmark.round("create", KEYS, true);
             for (int i = 1; i < ROUNDS; i++) benchmark.round("overwrite", puts, false);
             for (ColumnFamily family : ColumnFamily.values())
-                System.out.println(store.describe(family));
+                store.readProperty(
+                                db ->
+                                        db.getProperty(
+                                                store.handle(family),
+                                                "rocksdb.cfstats-no-file-histogram"))
+                        .ifPresent(System.out::println);
         }
     }
 

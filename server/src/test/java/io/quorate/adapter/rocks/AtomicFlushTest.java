@@ -31,7 +31,7 @@ final class AtomicFlushTest {
     /** Closing flushes nothing, like a crash. */
     @Test
     void afterACrashAllFamiliesAreOfOneMoment() throws StoreOpenException {
-        try (RocksStore store = RocksStore.open(directory, SMALL)) {
+        try (RocksStore store = TestStores.open(directory, SMALL)) {
             StoreBatch batch = store.batch();
             for (int i = 1; i <= ROWS; i++) {
                 batch.clear();
@@ -40,7 +40,7 @@ final class AtomicFlushTest {
                 while (!store.write(batch)) Thread.onSpinWait();
             }
         }
-        try (RocksStore store = RocksStore.open(directory, SMALL)) {
+        try (RocksStore store = TestStores.open(directory, SMALL)) {
             int rows = 0;
             while (store.get(ColumnFamily.CHANGES, number(rows + 1)).isPresent()) rows++;
             assertTrue(rows > 0, "nothing was flushed");

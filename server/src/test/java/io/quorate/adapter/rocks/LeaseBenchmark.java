@@ -36,7 +36,7 @@ final class LeaseBenchmark {
     }
 
     public static void main(String[] args) throws StoreOpenException {
-        try (var store = RocksStore.open(Path.of(args[0]))) {
+        try (var store = TestStores.open(Path.of(args[0]))) {
             var benchmark = new LeaseBenchmark(store);
             for (int round = 0; round < ROUNDS; round++) {
                 benchmark.put(SECOND);

@@ -26,8 +26,6 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -46,15 +44,14 @@ final class ManualCompactorTest {
     /** Without the thread that compacts by the clock: it would race with {@code compactNow}. */
     @BeforeEach
     void open() throws IOException {
-        var stopped = new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
-        stopped.shutdown();
-        var budget = new RocksBudget(RocksLimits.DEFAULT, Runnable::run, stopped);
+        var budget = new RocksBudget(RocksLimits.DEFAULT, Runnable::run);
+        budget.stopThreads();
         store = RocksOpener.open(directory, budget, StoreListener.NONE);
     }
 
     private void reopenWithCompactionThread() throws IOException {
         store.close();
-        store = RocksStore.open(directory);
+        store = TestStores.open(directory);
     }
 
     @AfterEach

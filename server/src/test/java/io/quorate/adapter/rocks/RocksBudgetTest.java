@@ -58,9 +58,9 @@ class RocksBudgetTest {
         for (ColumnFamily family : ColumnFamily.values()) {
             for (int key = 0; key < 30; key++) put(quiet, family, key, 100);
         }
-        assertTrue(RocksStats.of(first).orElseThrow().cacheBytes() < 300_000);
+        assertTrue(RocksStores.statsOf(first).orElseThrow().cacheBytes() < 300_000);
         put(quiet, ColumnFamily.LATEST, 0, 1_000_000);
-        assertTrue(RocksStats.of(first).orElseThrow().cacheBytes() > 1_000_000);
+        assertTrue(RocksStores.statsOf(first).orElseThrow().cacheBytes() > 1_000_000);
     }
 
     @Test

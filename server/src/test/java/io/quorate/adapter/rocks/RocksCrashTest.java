@@ -94,7 +94,7 @@ class RocksCrashTest {
     static final class Writer {
 
         public static void main(String[] args) throws IOException {
-            try (RocksStore store = RocksStore.open(Path.of(args[0]), SMALL)) {
+            try (RocksStore store = TestStores.open(Path.of(args[0]), SMALL)) {
                 var machine = new KeyValueMachine(store, 64 << 10);
                 long said = machine.durableApplied().index();
                 while (true) {
@@ -111,7 +111,7 @@ class RocksCrashTest {
 
     /** Opens what a crash left and checks every key against the entry that wrote it last. */
     private static long survivor(Path directory) throws IOException {
-        try (RocksStore store = RocksStore.open(directory, SMALL)) {
+        try (RocksStore store = TestStores.open(directory, SMALL)) {
             var machine = new KeyValueMachine(store);
             long index = machine.applied().index();
             assertEquals(index, machine.revision());
@@ -133,7 +133,7 @@ class RocksCrashTest {
     void showsAViewToAnotherThreadWhileItAppliesAndIsClosed() throws Exception {
         Path directory = parent.resolve("store");
         try (ExecutorService readers = Executors.newFixedThreadPool(2);
-                RocksStore store = RocksStore.open(directory, SMALL)) {
+                RocksStore store = TestStores.open(directory, SMALL)) {
             var machine = new KeyValueMachine(store);
             for (int i = 0; i < 20; i++) apply(machine, 50);
             var reading = new CountDownLatch(2);

@@ -43,7 +43,7 @@ class RocksKeyValueHistoryTest {
 
     private Store open() {
         try {
-            return RocksStore.open(parent.resolve("store-" + opened));
+            return TestStores.open(parent.resolve("store-" + opened));
         } catch (StoreOpenException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -1,10 +1,8 @@
 package io.quorate.adapter.rocks;
 
-import io.quorate.core.InvariantViolation;
 import io.quorate.core.store.ColumnFamily;
 
 import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.RocksDBException;
 
 /**
  * Forces stalls, by RocksDB's own rule: one file in level 0 is too many, and too few to compact.
@@ -37,10 +35,15 @@ public final class RocksStalls {
     }
 
     private static void change(RocksStore store, MutableColumnFamilyOptions options) {
-        try {
-            store.setOptions(ColumnFamily.META, options);
-        } catch (RocksDBException failure) {
-            throw new InvariantViolation("the options cannot be changed", failure);
-        }
+        change(store, ColumnFamily.META, options);
+    }
+
+    static void change(RocksStore store, ColumnFamily family, MutableColumnFamilyOptions options) {
+        store.readProperty(
+                        db -> {
+                            db.setOptions(store.handle(family), options);
+                            return true;
+                        })
+                .orElseThrow();
     }
 }

@@ -26,7 +26,7 @@ class RocksStoreTest extends StoreContract {
     @Override
     protected Store open() {
         try {
-            return RocksStore.open(directory);
+            return TestStores.open(directory);
         } catch (StoreOpenException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -93,7 +93,7 @@ class RocksStoreTest extends StoreContract {
     }
 
     private void assertRefused(String part) {
-        var refused = assertThrows(StoreOpenException.class, () -> RocksStore.open(directory));
+        var refused = assertThrows(StoreOpenException.class, () -> TestStores.open(directory));
         assertTrue(refused.getMessage().contains(part), refused.getMessage());
     }
 }

@@ -41,7 +41,7 @@ class TombstoneScanTest {
 
     @BeforeEach
     void open() throws StoreOpenException {
-        store = RocksStore.open(parent.resolve("store"));
+        store = TestStores.open(parent.resolve("store"));
         machine = new KeyValueMachine(store);
     }
 
@@ -118,7 +118,7 @@ class TombstoneScanTest {
     }
 
     private long passed() {
-        return store.readProperty((db, _) -> RocksCursor.skipped(db)).orElseThrow();
+        return store.readProperty(RocksCursor::skipped).orElseThrow();
     }
 
     private void fill(int keyspace) {

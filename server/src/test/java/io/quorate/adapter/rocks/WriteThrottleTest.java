@@ -51,8 +51,9 @@ class WriteThrottleTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aWriterThatTriesAllTheTimeGetsThroughASlowedStore(@TempDir Path directory)
             throws Exception {
-        try (var store = RocksStore.open(directory)) {
-            store.setOptions(
+        try (var store = TestStores.open(directory)) {
+            RocksStalls.change(
+                    store,
                     ColumnFamily.META,
                     MutableColumnFamilyOptions.builder()
                             .setLevel0FileNumCompactionTrigger(1000)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.rocks.RocksStore;
 import io.quorate.adapter.rocks.StoreOpenException;
+import io.quorate.adapter.rocks.TestStores;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
@@ -56,7 +57,7 @@ final class RedoRecordTest {
     @Test
     void deliveredHintsAreNotInTheWayOfTheNextPage(@TempDir Path directory)
             throws StoreOpenException {
-        try (RocksStore store = RocksStore.open(directory)) {
+        try (RocksStore store = TestStores.open(directory)) {
             write(
                     store,
                     IntStream.range(0, 10_000).mapToObj(dot -> new StoreEdit.SetHint(hint(dot))));
