@@ -133,9 +133,10 @@ final class GroupHost {
     }
 
     private void unregisterEnded() {
-        for (GroupId group : replicas.ids()) {
+        for (HostedReplica ended : replicas.all()) {
+            GroupId group = ended.id;
             if (!stored.directory().hasEnded(group)) continue;
-            HostedReplica ended = replicas.remove(group);
+            replicas.remove(group);
             closing.add(ended);
             node.loop().run(ended::unregister);
             node.threads().awaitLoop();
@@ -169,8 +170,9 @@ final class GroupHost {
 
     private void openNew() throws JournalCorruptException {
         for (KeyspaceLocation location : stored.directory().locations()) {
-            if (replicas.find(location.group()).isPresent() || thread.isShutdown()) continue;
-            if (unopened.contains(location.group())) continue;
+            GroupId id = location.group();
+            if (replicas.find(id).isPresent() || unopened.contains(id)) continue;
+            if (thread.isShutdown()) return;
             if (!reserveDescriptors(location)) {
                 scheduleRetry();
                 continue;
@@ -180,7 +182,7 @@ final class GroupHost {
             } catch (IOException refused) {
                 LOG.error(
                         "cannot open group {}, and tries again: {}",
-                        location.group().value(),
+                        id.value(),
                         refused.toString());
                 scheduleRetry();
             }
@@ -228,27 +230,20 @@ final class GroupHost {
 
     private void host(KeyspaceLocation location, GroupStorage.LogSource log)
             throws IOException, JournalCorruptException {
-        HostedReplica replica = open(location, log);
+        GroupId id = location.group();
+        var listener = MetricsWiring.store(node.metrics());
+        var opener = new GroupStorage.Opener(node.config(), node.budgets(), listener, log);
+        HostedReplica replica =
+                switch (location.route()) {
+                    case Route.OnRing _ -> new HostedRing(node, location, opener.ring(location));
+                    case Route.InGroup route -> {
+                        var storage = opener.group(location, route, stored.firstEpoch(route));
+                        yield new HostedGroup(node, id, route.engine(), storage);
+                    }
+                };
         node.loop().run(replica::register);
-        replicas.add(location.group(), replica);
-        LOG.info("group={} keyspace={}", location.group().value(), location.keyspace().name());
-    }
-
-    private HostedReplica open(KeyspaceLocation location, GroupStorage.LogSource log)
-            throws IOException, JournalCorruptException {
-        var opener =
-                new GroupStorage.Opener(
-                        node.config(), node.budgets(), MetricsWiring.store(node.metrics()), log);
-
-        return switch (location.route()) {
-            case Route.OnRing _ -> new HostedRing(node, location, opener.ring(location));
-            case Route.InGroup route ->
-                    new HostedGroup(
-                            node,
-                            location.group(),
-                            route.engine(),
-                            opener.group(location, route, stored.firstEpoch(route)));
-        };
+        replicas.add(id, replica);
+        LOG.info("group={} keyspace={}", id.value(), location.keyspace().name());
     }
 
     /** Stops reacting to changes of the keyspace directory. */

@@ -29,12 +29,13 @@ final class HostedRing extends HostedReplica {
     HostedRing(NodeContext node, KeyspaceLocation location, GroupStorage<Store> storage) {
         super(node, location.group(), storage);
 
+        var rings = node.reconciler().rings();
         var ports =
                 new RingPorts(
                         node.threads().journalPort(),
                         node.peers().of(id),
                         states.work(),
-                        change -> node.reconciler().rings().requestChange(id, change),
+                        change -> rings.requestChange(id, change),
                         node.peers().directory().clocks()::read,
                         node.loop()::pausedNanos,
                         note -> LOG.info("{} ring={}", note, id.value()));
@@ -59,14 +60,10 @@ final class HostedRing extends HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        // A fenced node (another site was or may be promoted) is marked as removed,
-                        // but keeps serving the ring: it may have the only copy.
+                        // A node that a site promotion has shut out counts as removed, but keeps
+                        // serving the ring: it may have the only copy.
                         () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
-                        () ->
-                                node.reconciler()
-                                        .rings()
-                                        .limitsOf(id)
-                                        .orElse(location.keyspace().limits()));
+                        () -> rings.limitsOf(id).orElse(location.keyspace().limits()));
     }
 
     ServedRing served() {

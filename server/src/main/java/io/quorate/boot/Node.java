@@ -102,21 +102,7 @@ public final class Node implements AutoCloseable {
     private static Node start(
             KvdConfig config, Optional<RootPasswordReset> rootReset, HostProcess host)
             throws StartupException {
-        NodeTls tls = openTls(config);
-        var metrics = new NodeMetrics(config.id(), KvdVersion.current());
-        metrics.watchLog(host.linesDropped(), host.linesSuppressed());
-        metrics.watchTls(tls, PlainTextPorts.exposed(config));
-        Optional<AuditFile> audit = Optional.empty();
-        Node node;
-        try {
-            audit = openAudit(config);
-            node = open(config, tls, audit, metrics, host);
-        } catch (StartupException | RuntimeException | Error refused) {
-            audit.ifPresent(AuditFile::close);
-            tls.close();
-            metrics.close();
-            throw refused;
-        }
+        Node node = open(config, host);
         Members members = node.first.status().engine().members();
         AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
@@ -135,24 +121,36 @@ public final class Node implements AutoCloseable {
         return node;
     }
 
-    private static Node open(
-            KvdConfig config,
-            NodeTls tls,
-            Optional<AuditFile> audit,
-            NodeMetrics metrics,
-            HostProcess host)
-            throws StartupException {
-        var storage = NodeStorage.open(config, host.memory(), MetricsWiring.store(metrics));
-        try (var ofStorage = new CloseGuard(storage::close);
-                var ofJournal = new CloseGuard(storage.journal()::close)) {
-            storage.directory().warnings().forEach(LOG::warn);
-            AdvertisedAddresses.warnings(config).forEach(LOG::warn);
-            PlainTextPorts.warning(config).ifPresent(LOG::warn);
-            warnOfOpenConsole(config, storage);
-            return ofStorage.keep(
-                    ofJournal.keep(new Node(config, tls, audit, storage, metrics, host)));
-        } catch (IOException cannotClose) {
-            throw new StartupException(cannotClose.getMessage(), cannotClose);
+    /** Opens the certificates, the audit log and the storage, and builds the node from them. */
+    private static Node open(KvdConfig config, HostProcess host) throws StartupException {
+        NodeTls tls = openTls(config);
+        var metrics = new NodeMetrics(config.id(), KvdVersion.current());
+        metrics.watchLog(host.linesDropped(), host.linesSuppressed());
+        metrics.watchTls(tls, PlainTextPorts.exposed(config));
+        try (var ofMetrics = new CloseGuard(metrics::close);
+                var ofTls = new CloseGuard(tls::close)) {
+            return ofMetrics.keep(ofTls.keep(open(config, tls, metrics, host)));
+        } catch (IOException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        }
+    }
+
+    private static Node open(KvdConfig config, NodeTls tls, NodeMetrics metrics, HostProcess host)
+            throws IOException, StartupException {
+        Optional<Path> file = config.users().audit();
+        Optional<AuditFile> audit =
+                file.isEmpty() ? Optional.empty() : Optional.of(AuditFile.open(file.get()));
+        try (var ofAudit = new CloseGuard(() -> audit.ifPresent(AuditFile::close))) {
+            var storage = NodeStorage.open(config, host.memory(), MetricsWiring.store(metrics));
+            try (var ofStorage = new CloseGuard(storage::close);
+                    var ofJournal = new CloseGuard(storage.journal()::close)) {
+                storage.directory().warnings().forEach(LOG::warn);
+                AdvertisedAddresses.warnings(config).forEach(LOG::warn);
+                PlainTextPorts.warning(config).ifPresent(LOG::warn);
+                warnOfOpenConsole(config, storage);
+                var node = new Node(config, tls, audit, storage, metrics, host);
+                return ofAudit.keep(ofStorage.keep(ofJournal.keep(node)));
+            }
         }
     }
 
@@ -163,15 +161,6 @@ public final class Node implements AutoCloseable {
         return Optional.of(
                 RootPasswordReset.read(
                         file.get(), config.node().dataDir(), config.users().passwordRounds()));
-    }
-
-    private static Optional<AuditFile> openAudit(KvdConfig config) throws StartupException {
-        Optional<Path> file = config.users().audit();
-        try {
-            return file.isEmpty() ? Optional.empty() : Optional.of(AuditFile.open(file.get()));
-        } catch (IOException refused) {
-            throw new StartupException(refused.getMessage(), refused);
-        }
     }
 
     /** Validates the certificates and the password file, as {@link #start} would. */

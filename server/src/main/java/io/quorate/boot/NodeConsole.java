@@ -22,7 +22,7 @@ record NodeConsole(
 
     static NodeConsole create(NodeContext node, SwimWiring swim) {
         ReplicaRegistry replicas = node.threads().replicas();
-        EventLoopGroup loops = EventLoops.one("console");
+        EventLoopGroup loops = NodeThreads.newLoop("console");
         StandbyDriver standby = node.network().standby().driver();
         Supplier<NodeStats> read =
                 () ->

@@ -2,6 +2,11 @@ package io.quorate.boot;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.adapter.file.DiskReserve;
 import io.quorate.adapter.file.JournalThread;
 import io.quorate.adapter.loop.NodeLoop;
@@ -34,7 +39,7 @@ record NodeThreads(
 
     static NodeThreads create(
             NodeStorage storage, NodeMetrics metrics, String prefix, Consumer<Throwable> fatal) {
-        EventLoopGroup loops = EventLoops.one(prefix + "loop");
+        EventLoopGroup loops = newLoop(prefix + "loop");
         ExecutorService pool = ReadPool.start(loops::isShuttingDown, fatal);
         EventLoop eventLoop = loops.next();
         var loop =
@@ -54,6 +59,16 @@ record NodeThreads(
         JournalPort port = loop.scheduler().watched(batcher);
         return new NodeThreads(
                 loops, eventLoop, loop, pool, journal, batcher, port, diskStats, replicas);
+    }
+
+    /**
+     * Creates an event loop with one thread, on epoll where that is available. Like other threads,
+     * it is a daemon if the thread that creates it is one.
+     */
+    static EventLoopGroup newLoop(String name) {
+        var threads = new DefaultThreadFactory(name, Thread.currentThread().isDaemon());
+        var io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return new MultiThreadIoEventLoopGroup(1, threads, io);
     }
 
     /** Waits until the event loop has run all queued tasks. Do not call it on the loop. */

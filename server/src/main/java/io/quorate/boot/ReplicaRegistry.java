@@ -68,8 +68,8 @@ final class ReplicaRegistry {
         withoutDescriptors.remove(group);
     }
 
-    HostedReplica remove(GroupId group) {
-        return replicas.remove(group);
+    void remove(GroupId group) {
+        replicas.remove(group);
     }
 
     Optional<HostedReplica> find(GroupId group) {
@@ -83,10 +83,6 @@ final class ReplicaRegistry {
 
     int size() {
         return replicas.size();
-    }
-
-    List<GroupId> ids() {
-        return List.copyOf(replicas.keySet());
     }
 
     List<HostedReplica> all() {

@@ -17,33 +17,28 @@ public final class AdvertisedAddresses {
         Address client = config.addresses().advertiseClient();
         Address peer = config.advertisePeer();
         if (client.isLoopback() && !peer.isLoopback()) {
-            warnings.add(
-                    "CLIENTS ON OTHER MACHINES CANNOT REACH THIS NODE: it tells them to dial "
-                            + client
-                            + ", which is their own machine, while its peers dial "
-                            + peer
-                            + ". Set --client-listen or --advertise-client to an address that they"
-                            + " reach");
+            String warning =
+                    "CLIENTS ON OTHER MACHINES CANNOT REACH THIS NODE: it tells them to dial %s,"
+                            + " which is their own machine, while its peers dial %s. Set"
+                            + " --client-listen or --advertise-client to an address that they"
+                            + " reach";
+            warnings.add(warning.formatted(client, peer));
         }
         if (config.isJoining()
                 && config.addresses().peerListen().isWildcard()
                 && peer.isLoopback()) {
-            warnings.add(
+            String warning =
                     "OTHER MACHINES ARE TOLD THE WRONG ADDRESS FOR THIS NODE: it listens on all"
-                            + " interfaces, but tells members to dial "
-                            + peer
-                            + ", which is their own machine, and clients to dial "
-                            + client
-                            + ". Set --advertise-peer (KVD_ADVERTISE_PEER) to this node's address"
-                            + " in 'kvctl member add'");
+                            + " interfaces, but tells members to dial %s, which is their own"
+                            + " machine, and clients to dial %s. Set --advertise-peer"
+                            + " (KVD_ADVERTISE_PEER) to this node's address in 'kvctl member add'";
+            warnings.add(warning.formatted(peer, client));
         }
         for (Address each : List.of(client, peer)) {
-            if (!Address.isValid(each.toString())) {
-                warnings.add(
-                        "this node tells others to dial "
-                                + each
-                                + ", which is no valid address: change it");
-            }
+            if (Address.isValid(each.toString())) continue;
+            String warning =
+                    "this node tells others to dial %s, which is no valid address: change it";
+            warnings.add(warning.formatted(each));
         }
         return warnings;
     }

@@ -104,7 +104,7 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
     private static Setting setting(String key) throws InvalidSettingException {
         var known = Setting.ofKey(key);
         if (known.isPresent()) return known.get();
-        throw new InvalidSettingException(
-                "unknown key " + quoted(key) + NameSuggestions.hint(key, Setting.keys()));
+        String hint = NameSuggestions.hint(key, Setting.names(Setting::key));
+        throw new InvalidSettingException("unknown key " + quoted(key) + hint);
     }
 }

@@ -58,7 +58,7 @@ final class EnvironmentSettings {
             if (value != null) settings.put(setting, new RawSetting(value, setting.variable()));
         }
         for (String name : unknown.keySet()) {
-            String hint = NameSuggestions.hint(name, Setting.variables());
+            String hint = NameSuggestions.hint(name, Setting.names(Setting::variable));
             problems.add("unknown environment variable " + quoted(name) + hint);
         }
         return settings;

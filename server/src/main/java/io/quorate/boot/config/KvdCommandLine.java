@@ -179,11 +179,9 @@ public final class KvdCommandLine {
             case UnmatchedArgumentException unknown -> {
                 String first = unknown.getUnmatched().getFirst();
                 String flag = first.contains("=") ? first.substring(0, first.indexOf('=')) : first;
-                yield flag.startsWith("-")
-                        ? "unknown flag "
-                                + quoted(flag)
-                                + NameSuggestions.hint(flag, KvdHelp.flags())
-                        : "unknown argument " + quoted(first) + ": kvd takes flags alone";
+                if (!flag.startsWith("-"))
+                    yield "unknown argument " + quoted(first) + ": kvd takes flags alone";
+                yield "unknown flag " + quoted(flag) + NameSuggestions.hint(flag, KvdHelp.flags());
             }
             default -> String.valueOf(bad.getMessage()).replaceAll("\\s+", " ");
         };

@@ -8,7 +8,6 @@ import java.util.List;
 /** The text of {@code kvd --help} before and after the flags. */
 final class KvdHelp {
 
-    /** How wide the help is, in characters. */
     static final int COLUMNS = 96;
 
     static final String SYNOPSIS = "kvd [--FLAG VALUE]...";
@@ -32,15 +31,13 @@ final class KvdHelp {
     private KvdHelp() {}
 
     static List<String> flags() {
-        List<String> flags = new ArrayList<>(Setting.flags());
+        List<String> flags = new ArrayList<>(Setting.names(Setting::flag));
         flags.addAll(List.of("--print-config", "--sole-survivor", "--version", "--help"));
         return flags;
     }
 
     static String[] footer() {
-        List<String> lines = new ArrayList<>();
-        lines.add("");
-        lines.add("Exit codes");
+        List<String> lines = new ArrayList<>(List.of("", "Exit codes"));
         for (ExitCode code : ExitCode.values()) {
             lines.add("  " + code.code() + "  " + code.meaning());
         }

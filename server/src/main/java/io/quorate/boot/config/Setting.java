@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * All settings of {@code kvd}. Each constant defines a setting's default and help text; its names
@@ -373,15 +374,8 @@ enum Setting {
         return Arrays.stream(values()).filter(setting -> setting.key().equals(key)).findFirst();
     }
 
-    static List<String> keys() {
-        return Arrays.stream(values()).map(Setting::key).toList();
-    }
-
-    static List<String> flags() {
-        return Arrays.stream(values()).map(Setting::flag).toList();
-    }
-
-    static List<String> variables() {
-        return Arrays.stream(values()).map(Setting::variable).toList();
+    /** The names of all settings in one spelling, such as {@link #flag}. */
+    static List<String> names(Function<Setting, String> spelling) {
+        return Arrays.stream(values()).map(spelling).toList();
     }
 }

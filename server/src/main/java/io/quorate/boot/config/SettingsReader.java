@@ -71,7 +71,10 @@ final class SettingsReader {
             join.get().forEach(address -> checkDialAddress(Setting.JOIN, address));
         }
         var restoreFrom = read(Setting.RESTORE_FROM, SettingParsers::file);
-        if (restoreFrom.isPresent()) checkRestore();
+        if (restoreFrom.isPresent() && given.containsKey(Setting.JOIN)) {
+            String why = "a node with --join gets its data from the cluster: give one of the two";
+            addProblem(Setting.RESTORE_FROM, why);
+        }
         var moved = read(Setting.MOVED_TO, SettingParsers::movedMembers).orElse(new TreeMap<>());
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
@@ -256,13 +259,6 @@ final class SettingsReader {
                     Setting.ID,
                     "--join needs the name under which 'kvctl member add' adds this node");
         }
-    }
-
-    private void checkRestore() {
-        if (!given.containsKey(Setting.JOIN)) return;
-        addProblem(
-                Setting.RESTORE_FROM,
-                "a node with --join gets its data from the cluster: give one of the two");
     }
 
     /** The addresses of this node, and those of the first members. */

@@ -1,5 +1,6 @@
 package io.quorate.boot.storage;
 
+import io.quorate.adapter.file.FileDisk;
 import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
@@ -65,11 +66,8 @@ public record GroupStorage<S>(
 
         /** Opens group 1, whose stores are in the directory at this path. */
         GroupStorage<KeyValueMachine> first(Path path) throws IOException, JournalCorruptException {
-            return open(
-                    GroupId.FIRST,
-                    path,
-                    StateKind.KEY_VALUE,
-                    live -> load(live, config.firstMembers()));
+            Loader<KeyValueMachine> loader = live -> load(live, config.firstMembers());
+            return open(GroupId.FIRST, path, StateKind.KEY_VALUE, loader);
         }
 
         /** Opens another consensus group, and creates its initial state if it has none. */
@@ -77,24 +75,20 @@ public record GroupStorage<S>(
                 KeyspaceLocation location, Route.InGroup route, long epoch)
                 throws IOException, JournalCorruptException {
             Path path = pathOf(location);
-            return open(
-                    location.group(),
-                    path,
-                    StateKind.KEY_VALUE,
+            Loader<KeyValueMachine> loader =
                     live -> {
                         if (!InitialState.writeIfAbsent(live, location, epoch))
                             throw new IOException("the store in " + path + " takes no writes");
                         return load(live, route.firstMembers(config.id(), config.firstMembers()));
-                    });
+                    };
+            return open(location.group(), path, StateKind.KEY_VALUE, loader);
         }
 
         public GroupStorage<Store> ring(KeyspaceLocation location)
                 throws IOException, JournalCorruptException {
-            return open(
-                    location.group(),
-                    pathOf(location),
-                    StateKind.RING,
-                    live -> new Loaded<>(live, RingStore.applied(live), Members.NONE));
+            Loader<Store> loader =
+                    live -> new Loaded<>(live, RingStore.applied(live), Members.NONE);
+            return open(location.group(), pathOf(location), StateKind.RING, loader);
         }
 
         private Path pathOf(KeyspaceLocation location) {
@@ -110,8 +104,9 @@ public record GroupStorage<S>(
         private <S> GroupStorage<S> open(GroupId group, Path path, StateKind kind, Loader<S> loader)
                 throws IOException, JournalCorruptException {
             var stores = new RocksStores(path, budgets.stores(), listener);
-            FileStateDisk disk =
-                    group.isFirst() ? FileStateDisk.open(path) : RosterFile.openStates(path);
+            FileStateDisk disk = FileStateDisk.open(path);
+            // The process that created the directory may have crashed before its fsync.
+            if (!group.isFirst()) FileDisk.fsync(path.toAbsolutePath().getParent());
             StateDirectories directories = StateDirectories.open(disk, stores, kind);
             try (var guard = new CloseGuard(directories::close)) {
                 Loaded<S> loaded = loader.load(directories.live());

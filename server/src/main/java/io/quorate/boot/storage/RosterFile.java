@@ -1,6 +1,5 @@
 package io.quorate.boot.storage;
 
-import io.quorate.adapter.file.FileDisk;
 import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Route;
@@ -39,13 +38,6 @@ public record RosterFile(Directory directory, long epoch) {
     /** The directory that holds the state of a group other than group 1. */
     public static Path statePath(Path dataDir, GroupId group) {
         return dataDir.resolve(GROUPS).resolve(Integer.toString(group.value()));
-    }
-
-    /** Opens a group's state directory, and fsyncs its parent in case its creator crashed. */
-    public static FileStateDisk openStates(Path statePath) throws IOException {
-        FileStateDisk opened = FileStateDisk.open(statePath);
-        FileDisk.fsync(statePath.toAbsolutePath().getParent());
-        return opened;
     }
 
     public void write(Path dataDir) throws IOException {
