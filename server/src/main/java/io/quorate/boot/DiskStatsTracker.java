@@ -23,7 +23,7 @@ final class DiskStatsTracker {
     private volatile long journalBytes;
     private volatile long journalSyncNanos;
 
-    /** Must be called before the journal's thread starts. */
+    /** Reads the journal directly, so it must run before the journal's thread starts. */
     DiskStatsTracker(Journal journal, Directory directory) {
         this.journal = journal;
         this.journalBytes = journal.bytes();

@@ -38,7 +38,10 @@ final class GroupHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
 
-    /** The retry delay after a disk error, and the timeout for closing a removed group. */
+    /**
+     * The delay before a failed disk operation is retried. Also the timeout for closing a deleted
+     * group's store.
+     */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     private final NodeContext node;

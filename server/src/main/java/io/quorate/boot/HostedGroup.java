@@ -98,13 +98,13 @@ final class HostedGroup extends HostedReplica {
         return status.get();
     }
 
-    /** Must be called on the event loop. */
+    /** The replica's sample for the metrics and the console. Call only on the event loop. */
     GroupSample stats(String keyspace) {
         return new GroupSample(
                 id, keyspace, replica.status(), served.storage().storeBytes(), digests);
     }
 
-    /** Must be called on the event loop. */
+    /** The replica's worst problem, if any. Call only on the event loop. */
     ReplicaHealth health() {
         return replica.health();
     }
@@ -149,7 +149,10 @@ final class HostedGroup extends HostedReplica {
         return id.isFirst() || MembershipSync.isInSync(engine.status(), cluster);
     }
 
-    /** Transfers the leadership if this node has it. If that fails, the others hold an election. */
+    /**
+     * Transfers the group's leadership if this node leads. If that fails, the others hold an
+     * election.
+     */
     CompletableFuture<Void> transferLeadership() {
         node.loop().post(id, new ReplicaInput.Drain());
         var finished = new CompletableFuture<Void>();

@@ -70,7 +70,7 @@ final class HostedRing extends HostedReplica {
         return served;
     }
 
-    /** Must be called on the event loop. */
+    /** The replica's sample for the metrics and the console. Call only on the event loop. */
     RingSample stats() {
         return new RingSample(id, served.keyspace().name(), replica.status());
     }

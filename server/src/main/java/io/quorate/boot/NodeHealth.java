@@ -79,8 +79,8 @@ final class NodeHealth {
     }
 
     /**
-     * Marks group 1 as caught up. Called after a linearizable read, which proves that this node's
-     * list of keyspaces is current.
+     * Marks group 1 as caught up. Called after a linearizable read in group 1, which proves that
+     * this node's list of keyspaces is current.
      */
     void confirmFirstGroup() {
         if (gate.isOpen()) return;

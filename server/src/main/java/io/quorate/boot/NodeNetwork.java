@@ -35,8 +35,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The third stage of building a node: the links to its peers, its gRPC servers, and their view of
- * its groups. Nothing listens or dials yet.
+ * The third stage of building a node: the connections to its peers, its gRPC servers, and what
+ * these servers know of its groups. Nothing listens or connects yet.
  */
 record NodeNetwork(
         NodeTls tls,

@@ -35,7 +35,9 @@ public final class NodeSupervisor implements AutoCloseable {
      */
     private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
-    /** How long a stop waits for snapshot work, which keeps the data directory locked. */
+    /**
+     * How long a stop waits for a snapshot task to end. Until then the data directory stays locked.
+     */
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
     /**

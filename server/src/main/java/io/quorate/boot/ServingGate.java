@@ -110,8 +110,8 @@ final class ServingGate implements LostDiskGuard.Owner {
     }
 
     /**
-     * Writes a status to the disk, unless it has changed since. If the disk is full, this tries
-     * again later.
+     * Writes the data directory's status to the disk, unless a newer status has replaced it. A
+     * failed write is retried later.
      */
     private void write(DataDirStatus status) {
         if (!status.equals(current)) return;

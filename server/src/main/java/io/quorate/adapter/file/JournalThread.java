@@ -51,7 +51,7 @@ public final class JournalThread implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("journal").unstarted(this::run);
     }
 
-    /** Starts this thread, and the one that prepares segments. */
+    /** Starts the journal's thread, and the thread that preallocates segments. */
     public JournalThread start() {
         preallocator.start();
         thread.start();

@@ -36,7 +36,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final EventStreams streams;
     private final HttpLimits limits;
 
-    /** Requests that arrived together with the one that is being answered. */
+    /** Pipelined requests, which wait until the current request is answered. */
     private final Queue<Request> waiting = new ArrayDeque<>();
 
     private ScheduledFuture<?> timer;

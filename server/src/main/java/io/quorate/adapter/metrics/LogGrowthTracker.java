@@ -57,7 +57,7 @@ final class LogGrowthTracker {
         System.arraycopy(bytes, least + 1, bytes, least, count - least);
     }
 
-    /** For how long the first entry after an index has been in the log; 0 if there is none. */
+    /** The age in seconds of the first log entry after an index; 0 if there is no such entry. */
     synchronized double secondsSince(long index, long nowNanos) {
         int first = firstAfter(index);
         return first == count ? 0 : Math.max(0, nowNanos - nanos[first]) / 1e9;

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The metrics of the other members, one set for each. They follow the membership, so there are
- * never more sets than members. Safe to share between threads.
+ * The metrics of the other members, one set for each. A member's set is removed when it leaves the
+ * cluster. Safe to share between threads.
  */
 public final class PeerMetrics {
 

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A batch in RocksDB's own format (db/write_batch.cc: {@code sequence, count, records}). So the
- * whole batch takes one call into RocksDB, and not one for each row.
+ * A write batch, serialized in Java in RocksDB's own format (db/write_batch.cc: {@code sequence,
+ * count, records}). So the whole batch takes one native call, and not one for each row.
  */
 final class RocksBatch implements StoreBatch {
 
@@ -105,7 +105,6 @@ final class RocksBatch implements StoreBatch {
         return deleteFamilies.contains(family);
     }
 
-    /** The batch in RocksDB's form. */
     byte[] serialized() {
         byte[] whole = Arrays.copyOf(buffer, at);
         COUNT.set(whole, COUNT_AT, count);

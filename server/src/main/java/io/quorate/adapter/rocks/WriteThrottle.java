@@ -10,8 +10,7 @@ import java.util.function.LongSupplier;
 final class WriteThrottle {
 
     /**
-     * A writer that was slower than the allowed rate may catch up in a burst, by at most this much
-     * time.
+     * The longest idle time that a writer may save up, to exceed the allowed rate in a later burst.
      */
     private static final long CATCH_UP_NANOS_MAX = 10_000_000;
 

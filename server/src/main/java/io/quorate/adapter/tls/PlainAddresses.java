@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class PlainAddresses {
 
-    /** How long an address with no connection yet is kept; longer than callers' retry delay. */
+    /**
+     * How long an address is remembered before its first plain connection. Callers reconnect
+     * sooner.
+     */
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final class Use {

@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 import javax.net.ssl.SSLException;
 
-/** Counts and logs the failed handshakes of a port. On its loop, but any thread may read counts. */
+/**
+ * Counts and logs the failed handshakes of a port. The port's event loop adds failures, and any
+ * thread may read the counts.
+ */
 public final class TlsFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsFailures.class);

@@ -37,7 +37,7 @@ public record KvdConfig(
         Operation operation) {
 
     /**
-     * Who this node is, and where it keeps its data.
+     * This node's name, location and data directory.
      *
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
@@ -127,7 +127,7 @@ public record KvdConfig(
     }
 
     /**
-     * How much this node keeps, and how fast it reads and sends its state.
+     * The sizes and rates of the journal, the store and snapshots.
      *
      * @param journalSegmentBytes the size of the journal's files
      * @param journalTailBytes how much of the journal is kept for lagging members

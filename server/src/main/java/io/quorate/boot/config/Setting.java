@@ -296,7 +296,7 @@ enum Setting {
             "FILE",
             "A file of settings, one on each line, as in `data-dir: /var/lib/quorate`.");
 
-    /** The headings of the help, in order. */
+    /** The sections of {@code kvd --help}, in order. */
     enum Group {
         NODE("This node"),
         CLUSTER("Its cluster"),

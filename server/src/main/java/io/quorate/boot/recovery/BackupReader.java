@@ -111,7 +111,7 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** The backup's id, which differs for backups with different content. */
+    /** The backup's id, derived from its content. */
     Bytes name() {
         return name;
     }

@@ -43,7 +43,10 @@ public final class ClusterIdResolver {
         }
     }
 
-    /** A joining node asks for the cluster id only once. Later it reads it from its directory. */
+    /**
+     * A joining node asks the members for the cluster id at its first start. Later starts read the
+     * id from the data directory.
+     */
     private static KvdConfig resolveByJoin(KvdConfig config) throws StartupException {
         try {
             Optional<IdentityFile> known = DataDirectory.identityOf(config.node().dataDir());

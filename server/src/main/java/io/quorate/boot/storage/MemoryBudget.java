@@ -47,7 +47,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     /** The direct memory limit that the launcher sets. */
     private static final long FULL_DIRECT_BYTES = 256 * MIB;
 
-    /** The budget of a node that has its process to itself. */
+    /** The budget of a node that may use all memory of its process. */
     public static MemoryBudget ofProcess() {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
     }
@@ -116,7 +116,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     }
 
     /**
-     * The heap that is in use when all budgets are used up at once.
+     * The worst-case heap usage, with all budgets used up at once.
      *
      * @param groups consensus groups, with group 1
      */

@@ -53,7 +53,7 @@ public record NodeStorage(
      */
     static final int BATCH_BYTES_MAX = 8 << 20;
 
-    /** Opens the storage of a node that has its process to itself. */
+    /** Opens the storage with the whole process's memory as its budget. */
     public static NodeStorage open(KvdConfig config, StoreListener listener)
             throws StartupException {
         return open(config, MemoryBudget.ofProcess(), listener);

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code promotion}: what a node has promised, accepted and learned about the promotion of
- * a standby site. Most nodes never have one.
+ * The file {@code promotion}: this node's durable state in the vote that promotes a standby site to
+ * primary. Most nodes never have this file.
  */
 public final class PromotionFile {
 

@@ -30,7 +30,9 @@ public record RosterFile(Directory directory, long epoch) {
     private static final Pattern TEXT =
             Pattern.compile("epoch: ([0-9]{1,18})\ndirectory: ([0-9a-f]+)\n");
 
-    /** The epoch in which a group began. */
+    /**
+     * The cluster's epoch at the creation of a group. A restore or a promotion begins a new epoch.
+     */
     public long firstEpoch(Route.InGroup route) {
         return directory.firstEpoch(route, epoch);
     }
