@@ -260,12 +260,9 @@ final class GroupHost {
                 replicas.ofKind(HostedGroup.class)
                         .map(HostedGroup::transferLeadership)
                         .toArray(CompletableFuture<?>[]::new);
-        boolean isInTime =
-                CompletableFuture.allOf(all)
-                        .thenApply(_ -> true)
-                        .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                        .join();
-        if (!isInTime) LOG.warn("leadership transfer timed out");
+        var isInTime = CompletableFuture.allOf(all).thenApply(_ -> true);
+        if (!isInTime.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS).join())
+            LOG.warn("leadership transfer timed out");
     }
 
     /** Stops all replicas from starting new background tasks on the disk. */

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -83,10 +84,7 @@ final class NodeHealth {
      * this node's list of keyspaces is current.
      */
     void confirmFirstGroup() {
-        if (gate.isOpen()) return;
-        var known = new TreeMap<GroupId, Progress>();
-        known.put(GroupId.FIRST, Progress.CAUGHT_UP);
-        updateGate(known);
+        if (!gate.isOpen()) updateGate(new TreeMap<>(Map.of(GroupId.FIRST, Progress.CAUGHT_UP)));
     }
 
     private void updateGate(SortedMap<GroupId, Progress> all) {

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** A directory with one subdirectory for each copy of the state. Not thread-safe. */
@@ -62,10 +61,8 @@ public final class FileStateDisk implements StateDisk {
     public void deleteDirectory(String name) throws IOException {
         Path directory = path.resolve(name);
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) return;
-        List<Path> all;
         try (Stream<Path> found = Files.walk(directory)) {
-            all = found.sorted(Comparator.reverseOrder()).toList();
+            for (Path one : found.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
         }
-        for (Path one : all) Files.delete(one);
     }
 }

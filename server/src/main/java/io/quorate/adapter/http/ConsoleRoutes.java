@@ -21,7 +21,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Serves the console's page, its files and its data. */
@@ -76,19 +75,6 @@ final class ConsoleRoutes {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
-    }
-
-    boolean isStream(Request request) {
-        return request.path().equals(STREAM) && hosts.mayRead(request.caller());
-    }
-
-    /** The error response, unless the caller may observe this node's metrics and events. */
-    CompletionStage<Optional<HttpReply>> refusalOfStream(Request request) {
-        if (!access.areUsersOn()) return CompletableFuture.completedStage(Optional.empty());
-        return access.admit(request.visitor(), Permission.OBSERVE, STREAM)
-                .handle(
-                        (_, failure) ->
-                                Optional.ofNullable(failure).map(AccessCheck::failureReply));
     }
 
     CompletionStage<HttpReply> route(Request request) {

@@ -24,6 +24,7 @@ import io.quorate.wire.AuthorizationHeader;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Routes an HTTP request to a probe, the metrics or the console. */
@@ -43,8 +44,8 @@ final class HttpRouter {
     private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/readyz/any");
 
     private final HttpServer.Pages pages;
+    private final OriginPolicy hosts;
     private final ConsoleRoutes console;
-
     private final TlsMode tls;
     private final AccessCheck access;
 
@@ -52,7 +53,8 @@ final class HttpRouter {
         this.access = access;
         this.tls = tls;
         this.pages = pages;
-        this.console = new ConsoleRoutes(pages.console(), new OriginPolicy(pages.names()), access);
+        this.hosts = new OriginPolicy(pages.names());
+        this.console = new ConsoleRoutes(pages.console(), hosts, access);
     }
 
     /**
@@ -166,7 +168,11 @@ final class HttpRouter {
 
     /** The error response to a request for the event stream; empty if it is authorized. */
     CompletionStage<Optional<HttpReply>> refusalOfStream(Request request) {
-        return console.refusalOfStream(request);
+        if (!access.areUsersOn()) return CompletableFuture.completedStage(Optional.empty());
+        return access.admit(request.visitor(), Authority.Permission.OBSERVE, ConsoleRoutes.STREAM)
+                .handle(
+                        (_, failure) ->
+                                Optional.ofNullable(failure).map(AccessCheck::failureReply));
     }
 
     /** Whether this is a valid request for the event stream, from an allowed origin. */
@@ -174,7 +180,8 @@ final class HttpRouter {
         return request.decoded().isSuccess()
                 && !lacksTls(request)
                 && request.method().equals(HttpMethod.GET)
-                && console.isStream(request);
+                && request.path().equals(ConsoleRoutes.STREAM)
+                && hosts.mayRead(request.caller());
     }
 
     private static HttpReply malformed(DecoderResult decoded) {

@@ -1,5 +1,9 @@
 package io.quorate.adapter.rocks;
 
+import org.rocksdb.Cache;
+import org.rocksdb.LRUCache;
+import org.rocksdb.WriteBufferManager;
+
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +46,21 @@ public final class RocksBudget {
     /** How often a store is asked whether its manual compaction is due. */
     private static final long COMPACTION_CHECK_NANOS = 1_000_000_000;
 
+    /**
+     * The fraction of the cache that is reserved for indexes and filters. Every random read of a
+     * file needs its index and filter, which are about a hundred times the size of a data block.
+     */
+    private static final double INDEX_RATIO = 0.5;
+
+    /**
+     * Log2 of the number of cache shards. RocksDB's default makes shards too small for the filter
+     * of a large file, so every get would read that filter from disk.
+     */
+    private static final int CACHE_SHARD_BITS = 2;
+
+    /** The native memory that all databases share. Memtables are charged to the block cache. */
+    record Memory(Cache cache, WriteBufferManager memtables) {}
+
     private final RocksLimits limits;
     private final OpenFileLimits files;
     private final Set<RocksStore> stores = ConcurrentHashMap.newKeySet();
@@ -55,7 +74,7 @@ public final class RocksBudget {
     private int checks;
 
     /** The shared native memory; allocated only while a store is open. */
-    private Optional<RocksMemory> memory = Optional.empty();
+    private Optional<Memory> memory = Optional.empty();
 
     private int users;
 
@@ -107,15 +126,20 @@ public final class RocksBudget {
     }
 
     /** The memory for a database that is about to be opened. */
-    synchronized RocksMemory acquireMemory() {
-        if (users++ == 0) memory = Optional.of(RocksMemory.of(limits));
+    synchronized Memory acquireMemory() {
+        if (users++ == 0) {
+            var cache = new LRUCache(limits.memoryBytesMax(), CACHE_SHARD_BITS, false, INDEX_RATIO);
+            var memtables = new WriteBufferManager(limits.memtableBytes(), cache);
+            memory = Optional.of(new Memory(cache, memtables));
+        }
         return memory.orElseThrow();
     }
 
     /** Releases the shared memory for a database that was closed or failed to open. */
     synchronized void releaseMemory() {
         if (--users > 0) return;
-        memory.orElseThrow().close();
+        memory.orElseThrow().memtables().close();
+        memory.orElseThrow().cache().close();
         memory = Optional.empty();
     }
 

@@ -131,7 +131,9 @@ final class RocksOpener {
         if (row.isEmpty()) return;
         int format = RowLayout.format(row.get());
         if (format <= RowLayout.FORMAT) return;
-        String why = "it has format %s, and this release reads up to format %s";
-        throw new StoreOpenException(directory, why.formatted(format, RowLayout.FORMAT));
+        String why =
+                "it has format %s, and this release reads up to format %s"
+                        .formatted(format, RowLayout.FORMAT);
+        throw new StoreOpenException(directory, why);
     }
 }

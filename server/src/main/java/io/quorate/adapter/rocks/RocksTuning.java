@@ -56,7 +56,7 @@ final class RocksTuning implements AutoCloseable {
     private final List<RocksObject> owned = new ArrayList<>();
     private final RocksLimits limits;
     private final RocksBudget budget;
-    private final RocksMemory memory;
+    private final RocksBudget.Memory memory;
 
     RocksTuning(RocksBudget budget) {
         this.budget = budget;

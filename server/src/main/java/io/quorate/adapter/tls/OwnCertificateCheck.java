@@ -34,8 +34,10 @@ record OwnCertificateCheck(CertificateNames names, NodeId node, Optional<String>
         if (!names.node(next.certificate()).equals(Optional.of(node.name()))) {
             List<String> uris = CertificateNames.uris(next.certificate());
             String found = uris.isEmpty() ? "no URI" : String.join(", ", uris);
-            String why = "the certificate must name the URI %s and no other node, but names %s";
-            throw file.problem(why.formatted(names.uriOf(node), found));
+            String why =
+                    "the certificate must name the URI %s and no other node, but names %s"
+                            .formatted(names.uriOf(node), found);
+            throw file.problem(why);
         }
         tryHandshake(next);
         if (clientHost.isEmpty() || hasHost(next)) return;

@@ -1,12 +1,13 @@
 package io.quorate.adapter.tls;
 
+import static java.util.Comparator.comparingLong;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
@@ -68,10 +69,8 @@ final class PendingHandshakes {
             if (oldestFirst.size() == COUNT_MAX) evictOldest();
             oldestFirst.add(this);
             Runnable late = () -> fail(HandshakeFailure.TIMEOUT, "no handshake in time");
-            timer =
-                    Optional.of(
-                            active.executor()
-                                    .schedule(late, timeout.toNanos(), TimeUnit.NANOSECONDS));
+            long nanos = timeout.toNanos();
+            timer = Optional.of(active.executor().schedule(late, nanos, TimeUnit.NANOSECONDS));
             active.channel().closeFuture().addListener(_ -> forget());
             active.fireChannelActive();
         }
@@ -84,10 +83,8 @@ final class PendingHandshakes {
             }
             reading.fireChannelRead(message);
             while (bytes > BYTES_MAX) {
-                Collections.max(oldestFirst, Comparator.comparingLong(entry -> entry.received))
-                        .fail(
-                                HandshakeFailure.EVICTED,
-                                "it has sent too much before its handshake");
+                Entry largest = Collections.max(oldestFirst, comparingLong(its -> its.received));
+                largest.fail(HandshakeFailure.EVICTED, "it has sent too much before its handshake");
             }
         }
 

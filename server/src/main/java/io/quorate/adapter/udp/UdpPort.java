@@ -38,16 +38,9 @@ final class UdpPort extends SimpleChannelInboundHandler<DatagramPacket> {
 
     /** Binds the port, and only logs a failure. Blocks, so do not call it on the loop. */
     void bind(EventLoop loop, InetSocketAddress address) {
-        ChannelFuture bound =
-                new Bootstrap()
-                        .group(loop)
-                        .channel(
-                                Epoll.isAvailable()
-                                        ? EpollDatagramChannel.class
-                                        : NioDatagramChannel.class)
-                        .handler(this)
-                        .bind(address)
-                        .awaitUninterruptibly();
+        var type = Epoll.isAvailable() ? EpollDatagramChannel.class : NioDatagramChannel.class;
+        var bootstrap = new Bootstrap().group(loop).channel(type).handler(this);
+        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (bound.isSuccess()) return;
         LOG.warn(
                 "cannot use UDP port {}, and probes the members over TCP: {}",

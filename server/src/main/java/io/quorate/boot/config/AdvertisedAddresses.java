@@ -17,28 +17,29 @@ public final class AdvertisedAddresses {
         Address client = config.addresses().advertiseClient();
         Address peer = config.advertisePeer();
         if (client.isLoopback() && !peer.isLoopback()) {
-            String warning =
-                    "CLIENTS ON OTHER MACHINES CANNOT REACH THIS NODE: it tells them to dial %s,"
-                            + " which is their own machine, while its peers dial %s. Set"
-                            + " --client-listen or --advertise-client to an address that they"
-                            + " reach";
-            warnings.add(warning.formatted(client, peer));
+            warnings.add(
+                    ("CLIENTS ON OTHER MACHINES CANNOT REACH THIS NODE: it tells them to dial %s,"
+                                    + " which is their own machine, while its peers dial %s. Set"
+                                    + " --client-listen or --advertise-client to an address that"
+                                    + " they reach")
+                            .formatted(client, peer));
         }
         if (config.isJoining()
                 && config.addresses().peerListen().isWildcard()
                 && peer.isLoopback()) {
-            String warning =
-                    "OTHER MACHINES ARE TOLD THE WRONG ADDRESS FOR THIS NODE: it listens on all"
-                            + " interfaces, but tells members to dial %s, which is their own"
-                            + " machine, and clients to dial %s. Set --advertise-peer"
-                            + " (KVD_ADVERTISE_PEER) to this node's address in 'kvctl member add'";
-            warnings.add(warning.formatted(peer, client));
+            warnings.add(
+                    ("OTHER MACHINES ARE TOLD THE WRONG ADDRESS FOR THIS NODE: it listens on all"
+                                    + " interfaces, but tells members to dial %s, which is their"
+                                    + " own machine, and clients to dial %s. Set --advertise-peer"
+                                    + " (KVD_ADVERTISE_PEER) to this node's address in"
+                                    + " 'kvctl member add'")
+                            .formatted(peer, client));
         }
         for (Address each : List.of(client, peer)) {
             if (Address.isValid(each.toString())) continue;
-            String warning =
-                    "this node tells others to dial %s, which is no valid address: change it";
-            warnings.add(warning.formatted(each));
+            warnings.add(
+                    "this node tells others to dial %s, which is no valid address: change it"
+                            .formatted(each));
         }
         return warnings;
     }

@@ -2,6 +2,8 @@ package io.quorate.boot.config;
 
 import static io.quorate.boot.config.InvalidSettingException.quoted;
 
+import io.quorate.wire.BuildCommit;
+
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgGroupSpec;
@@ -76,7 +78,8 @@ public final class KvdCommandLine {
             return new Action.Print(command.getUsageMessage(CommandLine.Help.Ansi.OFF));
         }
         if (flags.isVersionHelpRequested()) {
-            return new Action.Print("kvd " + KvdVersion.current() + "\n", KvdVersion.commitLine());
+            String commit = BuildCommit.current().map(hash -> "commit " + hash + "\n").orElse("");
+            return new Action.Print("kvd " + KvdVersion.current() + "\n", commit);
         }
         List<String> problems = repeatedFlags(flags);
         Map<Setting, RawSetting> given = mergeSettings(flags, environment, problems);

@@ -1,7 +1,5 @@
 package io.quorate.boot.config;
 
-import io.quorate.wire.BuildCommit;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,11 +12,6 @@ public final class KvdVersion {
             "/META-INF/maven/io.quorate/quorate-server/pom.properties";
 
     private KvdVersion() {}
-
-    /** The commit line of {@code --version}, with its newline; empty if the commit is unknown. */
-    static String commitLine() {
-        return BuildCommit.current().map(hash -> "commit " + hash + "\n").orElse("");
-    }
 
     /** The version in the jar, as in {@code 0.3.0}; {@code development} outside of a jar. */
     public static String current() {

@@ -19,12 +19,7 @@ public final class RecentEvents {
         ALARM
     }
 
-    private record RecentEvent(long number, long epochMillis, Kind kind, String text, int times) {
-
-        boolean matches(Kind otherKind, String otherText) {
-            return kind == otherKind && text.equals(otherText);
-        }
-    }
+    private record RecentEvent(long number, long epochMillis, Kind kind, String text, int times) {}
 
     private final ArrayDeque<RecentEvent> events = new ArrayDeque<>();
     private long lastNumber;
@@ -35,7 +30,8 @@ public final class RecentEvents {
      */
     public synchronized void add(Kind kind, String text) {
         int times = 1;
-        if (!events.isEmpty() && events.getLast().matches(kind, text)) {
+        RecentEvent last = events.peekLast();
+        if (last != null && last.kind() == kind && last.text().equals(text)) {
             times += events.removeLast().times();
         } else if (events.size() == EVENTS_MAX) {
             events.removeFirst();

@@ -48,8 +48,10 @@ final class BackupReader implements AutoCloseable {
 
         @Override
         public IOException unknownVersion(int version) {
-            String why = "it has version %s, and this kvd reads up to version %s";
-            return corrupt(why.formatted(version, BackupFrame.VERSION_GROUPS));
+            String why =
+                    "it has version %s, and this kvd reads up to version %s"
+                            .formatted(version, BackupFrame.VERSION_GROUPS);
+            return corrupt(why);
         }
 
         @Override

@@ -252,10 +252,7 @@ final class BackupRestorer {
     /** Creates the journal. Each group's log starts right after its restored state's last entry. */
     void createJournal(Disk disk, JournalLimits limits) throws IOException {
         try (Journal journal = Journal.open(disk, limits)) {
-            journal.write(
-                    bases.entrySet().stream()
-                            .map(of -> initialRecords(of.getKey(), of.getValue()))
-                            .toList());
+            journal.write(bases.keySet().stream().map(this::initialRecords).toList());
         } catch (JournalCorruptException | JournalVersionException impossible) {
             throw new IOException("the new journal: " + impossible.getMessage());
         }
@@ -266,7 +263,8 @@ final class BackupRestorer {
         return bases;
     }
 
-    private static GroupAppend initialRecords(GroupId group, LogId base) {
+    private GroupAppend initialRecords(GroupId group) {
+        LogId base = bases.get(group);
         var hardState = new HardState(base.term(), Optional.empty());
         return new GroupAppend(
                 group,

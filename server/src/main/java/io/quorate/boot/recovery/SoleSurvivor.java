@@ -134,11 +134,10 @@ public final class SoleSurvivor {
                 notJoined.isEmpty()
                         ? ""
                         : ". It had no vote in " + notJoined + ", and may lack their keys";
-        String result =
-                "%s is now the only member%s, and has kept its log up to entry %s of term %s%s."
+        return ("%s is now the only member%s, and has kept its log up to entry %s of term %s%s."
                         + " Start it as usual, then add new members under new names. It begins"
-                        + " epoch %s, whose revisions lie above those of the lost writes";
-        return result.formatted(self, groups, last.index(), last.term(), lacking, alone.epoch());
+                        + " epoch %s, whose revisions lie above those of the lost writes")
+                .formatted(self, groups, last.index(), last.term(), lacking, alone.epoch());
     }
 
     /**

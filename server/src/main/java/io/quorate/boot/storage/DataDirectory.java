@@ -163,10 +163,10 @@ public record DataDirectory(
             for (Path file : files) {
                 if (BEFORE_IDENTITY.contains(file.getFileName().toString())) continue;
                 String why =
-                        "holds files such as '%s' but no '%s', so it belongs to no node; choose an"
-                                + " empty or a new directory";
-                throw new DataDirectoryException(
-                        path, why.formatted(file.getFileName(), IdentityFile.FILE));
+                        ("holds files such as '%s' but no '%s', so it belongs to no node; choose an"
+                                        + " empty or a new directory")
+                                .formatted(file.getFileName(), IdentityFile.FILE);
+                throw new DataDirectoryException(path, why);
             }
         }
     }
@@ -183,10 +183,10 @@ public record DataDirectory(
         String found = PosixFilePermissions.toString(permissions);
         try {
             Files.setPosixFilePermissions(path, OWNER_ONLY);
-            String warning =
-                    "other users could read or change data directory %s (%s); kvd has closed it to"
-                            + " them";
-            return Optional.of(warning.formatted(path, found));
+            return Optional.of(
+                    ("other users could read or change data directory %s (%s); kvd has closed it to"
+                                    + " them")
+                            .formatted(path, found));
         } catch (IOException notOurs) {
             if (permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
                 String why =
@@ -194,10 +194,10 @@ public record DataDirectory(
                 throw new DataDirectoryException(path, why, notOurs);
             }
             restrictSubdirectories(path);
-            String warning =
-                    "data directory %s is open to others (%s) and belongs to another user, so kvd"
-                            + " cannot close it; its contents are closed to others";
-            return Optional.of(warning.formatted(path, found));
+            return Optional.of(
+                    ("data directory %s is open to others (%s) and belongs to another user, so kvd"
+                                    + " cannot close it; its contents are closed to others")
+                            .formatted(path, found));
         }
     }
 
@@ -232,9 +232,10 @@ public record DataDirectory(
         for (String part : List.of(JOURNAL, STORE)) {
             if (Files.isDirectory(path.resolve(part))) continue;
             String why =
-                    "its '%s' is missing, and a node must not take part without the votes that it"
-                            + " has given";
-            throw new DataDirectoryException(path, why.formatted(part));
+                    ("its '%s' is missing, and a node must not take part without the votes that it"
+                                    + " has given")
+                            .formatted(part);
+            throw new DataDirectoryException(path, why);
         }
         return identity;
     }
@@ -250,9 +251,10 @@ public record DataDirectory(
                 if (files.findAny().isEmpty()) continue;
             }
             String why =
-                    "holds a '%s' but its '%s' is missing; if a restore was interrupted, empty the"
-                            + " directory and restore again";
-            throw new DataDirectoryException(path, why.formatted(part, IdentityFile.FILE));
+                    ("holds a '%s' but its '%s' is missing; if a restore was interrupted, empty the"
+                                    + " directory and restore again")
+                            .formatted(part, IdentityFile.FILE);
+            throw new DataDirectoryException(path, why);
         }
         FileDisk.fsync(path);
     }

@@ -101,18 +101,21 @@ public record IdentityFile(
                     directory, "belongs to node " + node + ", and this is node " + self);
         if (clusterId != cluster) {
             String why =
-                    "belongs to cluster %016x, and this is cluster %016x: --initial-cluster or"
-                            + " --cluster-name is not the same as when kvd created the directory."
-                            + " For members with new addresses, leave both as they were, and add"
-                            + " --moved-to. A node that began alone without the list needs"
-                            + " --initial-cluster %s=FIRST-PEER-ADDRESS";
-            throw new DataDirectoryException(directory, why.formatted(clusterId, cluster, self));
+                    ("belongs to cluster %016x, and this is cluster %016x: --initial-cluster or"
+                                    + " --cluster-name is not the same as when kvd created the"
+                                    + " directory. For members with new addresses, leave both as"
+                                    + " they were, and add --moved-to. A node that began alone"
+                                    + " without the list needs --initial-cluster"
+                                    + " %s=FIRST-PEER-ADDRESS")
+                            .formatted(clusterId, cluster, self);
+            throw new DataDirectoryException(directory, why);
         }
         if (wanted == engine) return;
         String why =
-                "was made with --engine %s, and this node has --engine %s; to change the engine,"
-                        + " restore a snapshot into a new cluster";
-        throw new DataDirectoryException(directory, why.formatted(engine.word(), wanted.word()));
+                ("was made with --engine %s, and this node has --engine %s; to change the engine,"
+                                + " restore a snapshot into a new cluster")
+                        .formatted(engine.word(), wanted.word());
+        throw new DataDirectoryException(directory, why);
     }
 
     private void write(Path directory, int format) throws IOException {
@@ -158,8 +161,10 @@ public record IdentityFile(
     private static void refuseNewer(Path directory, String text) throws DataDirectoryException {
         Matcher format = FORMAT_LINE.matcher(text);
         if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;
-        String why = "has format %s of a later version; this version reads up to format %s";
-        throw new DataDirectoryException(directory, why.formatted(format.group(1), FORMAT));
+        String why =
+                "has format %s of a later version; this version reads up to format %s"
+                        .formatted(format.group(1), FORMAT);
+        throw new DataDirectoryException(directory, why);
     }
 
     private static DataDirectoryException corrupt(Path directory) {

@@ -39,11 +39,12 @@ public final class RocksStalls {
     }
 
     static void change(RocksStore store, ColumnFamily family, MutableColumnFamilyOptions options) {
-        store.readProperty(
-                        db -> {
-                            db.setOptions(store.handle(family), options);
-                            return true;
-                        })
-                .orElseThrow();
+        var _ =
+                store.readProperty(
+                                db -> {
+                                    db.setOptions(store.handle(family), options);
+                                    return true;
+                                })
+                        .orElseThrow();
     }
 }
