@@ -1,19 +1,19 @@
 package io.quorate.api.lock;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.WatchSelector;
-import io.quorate.replica.api.Failure;
-import io.quorate.replica.watch.WatchEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Streams the current leader of an election to one client. It reads the queue, responds, and
@@ -49,29 +49,21 @@ final class ElectionObserver implements OneShotWatch.Listener {
 
     /** Finds the keyspace, and starts the first check. */
     void begin(String keyspace) {
-        context.group()
-                .names()
-                .resolve(
-                        keyspace,
-                        call,
-                        found -> {
-                            queue = queue.in(found);
-                            checkLeader();
-                        });
+        context.group().names().resolve(keyspace, call, this::beginIn);
+    }
+
+    private void beginIn(int keyspace) {
+        queue = queue.in(keyspace);
+        checkLeader();
     }
 
     /** Finds the current leader, and responds if it has changed. */
     private void checkLeader() {
         isDue = false;
         if (call.isCancelled()) return;
-        context.group()
-                .reads()
-                .query(
-                        queue.keyspace(),
-                        guard,
-                        call,
-                        queue::first,
-                        (seen, first) -> context.onLoop(call, () -> publish(seen, first)));
+        BiConsumer<ResponseHeader, Optional<KeyVersion>> publish =
+                (seen, first) -> context.onLoop(call, () -> publish(seen, first));
+        context.group().reads().query(queue.keyspace(), guard, call, queue::first, publish);
     }
 
     private void publish(ResponseHeader seen, Optional<KeyVersion> first) {
@@ -100,16 +92,12 @@ final class ElectionObserver implements OneShotWatch.Listener {
     }
 
     @Override
-    public void idle() {}
-
-    @Override
-    public void ended(WatchEnd why) {
-        if (why instanceof WatchEnd.Compacted) checkLeader();
-        else Responses.fail(call, context.group().failures().of(why));
+    public void compacted() {
+        checkLeader();
     }
 
     @Override
-    public void failed(Failure why) {
-        Responses.fail(call, context.group().failures().of(why));
+    public void failed(StatusRuntimeException why) {
+        Responses.fail(call, why);
     }
 }

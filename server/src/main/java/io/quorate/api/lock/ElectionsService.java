@@ -2,9 +2,14 @@ package io.quorate.api.lock;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.ViewReads;
+import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
+import io.quorate.auth.ReadGuard;
 import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Outcome;
 import io.quorate.replica.api.ReplicaPosition;
@@ -16,6 +21,8 @@ import io.quorate.v1.ElectionsGrpc;
 import io.quorate.v1.Fence;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaderResponse;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
 import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.ProclaimResponse;
 import io.quorate.v1.ResignRequest;
@@ -23,6 +30,9 @@ import io.quorate.v1.ResignResponse;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /** Serves leader elections, which are locks whose holders publish a value. */
 public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
@@ -35,93 +45,67 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> responses) {
-        Responses.checked(responses, () -> begin(request, responses));
+        LockRequest lock =
+                LockRequest.newBuilder()
+                        .setContext(request.getContext())
+                        .setName(request.getName())
+                        .setLease(request.getLease())
+                        .setCreateRevision(request.getCreateRevision())
+                        .setWaitMs(request.getWaitMs())
+                        .build();
+        Optional<Bytes> value = Optional.of(Requests.bytes(request.getValue()));
+        new LockWaiter<>(context, lock, value, responses, ElectionsService::campaigned).begin();
     }
 
-    private void begin(CampaignRequest request, StreamObserver<CampaignResponse> responses) {
-        var waitRequest =
-                new LockWaiter.WaitRequest(
-                        LockQueue.of(request.getName()),
-                        request.getContext().getKeyspace(),
-                        request.getLease(),
-                        Optional.of(Requests.bytes(request.getValue())),
-                        request.getCreateRevision(),
-                        request.getWaitMs());
-        waitRequest.check();
-        LockWaiter.ResponseFactory<CampaignResponse> response =
-                (header, place, isFirst) ->
-                        CampaignResponse.newBuilder()
-                                .setHeader(header)
-                                .setFence(place)
-                                .setElected(isFirst)
-                                .build();
-        new LockWaiter<>(waitRequest, responses, response, context).begin();
+    private static CampaignResponse campaigned(LockResponse lock) {
+        return CampaignResponse.newBuilder()
+                .setHeader(lock.getHeader())
+                .setFence(lock.getFence())
+                .setElected(lock.getHeld())
+                .build();
     }
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
         Fence place = request.getFence();
         Permit permit = Permit.ofCall().forLock();
-        context.group()
-                .names()
-                .resolve(
-                        place.getKeyspace(),
-                        responses,
-                        keyspace ->
-                                context.group()
-                                        .writes()
-                                        .command(
-                                                permit,
-                                                LockCommands.proclaim(
-                                                        keyspace,
-                                                        place,
-                                                        Requests.bytes(request.getValue())),
-                                                responses,
-                                                outcome ->
-                                                        LockCommands.refuseUnlessProclaimed(
-                                                                place, outcome),
-                                                this::proclaimed));
+        WriteSubmitter writes = context.group().writes();
+        UnaryOperator<Outcome> validate = done -> LockCommands.refuseUnlessProclaimed(place, done);
+        IntConsumer submit =
+                keyspace -> {
+                    Bytes value = Requests.bytes(request.getValue());
+                    Command command = LockCommands.proclaim(keyspace, place, value);
+                    writes.command(permit, command, responses, validate, this::proclaimed);
+                };
+        context.group().names().resolve(place.getKeyspace(), responses, submit);
     }
 
     private ProclaimResponse proclaimed(Outcome outcome, ReplicaPosition position) {
-        ResponseHeader header =
-                context.group().headers().ofChange(position, LockCommands.revision(outcome));
-        return ProclaimResponse.newBuilder().setHeader(header).build();
+        return ProclaimResponse.newBuilder().setHeader(context.header(outcome, position)).build();
     }
 
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> responses) {
-        context.dequeue(
-                request.getFence(),
-                responses,
-                (header, isResigned) ->
-                        ResignResponse.newBuilder()
-                                .setHeader(header)
-                                .setResigned(isResigned)
-                                .build());
+        context.dequeue(request.getFence(), responses, ElectionsService::resigned);
+    }
+
+    private static ResignResponse resigned(ResponseHeader header, Boolean isResigned) {
+        return ResignResponse.newBuilder().setHeader(header).setResigned(isResigned).build();
     }
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
         Permit permit = Permit.ofCall();
-        context.group()
-                .names()
-                .resolve(
-                        request.getContext().getKeyspace(),
-                        responses,
-                        keyspace -> {
-                            LockQueue queue = LockQueue.of(request.getName()).in(keyspace);
-                            context.group()
-                                    .reads()
-                                    .query(
-                                            keyspace,
-                                            permit.reading(queue::keysIn),
-                                            responses,
-                                            queue::first,
-                                            (header, first) ->
-                                                    Responses.send(
-                                                            responses, response(header, first)));
-                        });
+        ViewReads reads = context.group().reads();
+        BiConsumer<ResponseHeader, Optional<KeyVersion>> respond =
+                (header, first) -> Responses.send(responses, response(header, first));
+        IntConsumer read =
+                keyspace -> {
+                    LockQueue queue = LockQueue.of(request.getName()).in(keyspace);
+                    ReadGuard guard = permit.reading(queue::keysIn);
+                    reads.query(keyspace, guard, responses, queue::first, respond);
+                };
+        context.group().names().resolve(request.getContext().getKeyspace(), responses, read);
     }
 
     static LeaderResponse response(ResponseHeader header, Optional<KeyVersion> first) {
@@ -133,13 +117,8 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
-        Responses.checked(
-                responses,
-                () ->
-                        new ElectionObserver(
-                                        LockQueue.of(request.getName()),
-                                        (ServerCallStreamObserver<LeaderResponse>) responses,
-                                        context)
-                                .begin(request.getContext().getKeyspace()));
+        var call = (ServerCallStreamObserver<LeaderResponse>) responses;
+        String keyspace = request.getContext().getKeyspace();
+        new ElectionObserver(LockQueue.of(request.getName()), call, context).begin(keyspace);
     }
 }

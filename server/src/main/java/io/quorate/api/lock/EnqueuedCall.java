@@ -22,7 +22,10 @@ final class EnqueuedCall {
 
     private EnqueuedCall() {}
 
-    /** The observer that passes a failure on to this call. */
+    /**
+     * An observer that ends the call with each failure that it gets, after adding that the queue
+     * entry stays.
+     */
     static StreamObserver<?> of(StreamObserver<?> call) {
         return Observers.ofFailure(
                 why -> Responses.fail(call, toClientStatus((StatusRuntimeException) why)));

@@ -60,8 +60,7 @@ final class LockCommands {
      * key has its name.
      */
     static OptionalLong enqueued(Outcome outcome) {
-        if (outcome instanceof Outcome.Txn txn
-                && txn.results().getLast() instanceof Outcome.Read read) {
+        if (txn(outcome).results().getLast() instanceof Outcome.Read read) {
             KeyVersion live = read.found().getFirst();
             return LockQueue.isStillEntry(live.key(), live.version())
                     ? OptionalLong.of(live.version().createRevision())
@@ -87,13 +86,12 @@ final class LockCommands {
 
     /** Whether {@link #dequeue} found the queue entry. */
     static boolean dequeued(Outcome outcome) {
-        if (outcome instanceof Outcome.Txn txn) return txn.branch() == Outcome.Branch.SUCCESS;
-        throw new InvariantViolation("a place in a queue went as " + outcome);
+        return txn(outcome).branch() == Outcome.Branch.SUCCESS;
     }
 
-    /** The revision that a queue command created, or the current one if it changed nothing. */
-    static long revision(Outcome outcome) {
-        if (outcome instanceof Outcome.Txn txn) return txn.revision();
+    /** The outcome of one of these commands, all of which are transactions. */
+    static Outcome.Txn txn(Outcome outcome) {
+        if (outcome instanceof Outcome.Txn txn) return txn;
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
@@ -102,12 +100,8 @@ final class LockCommands {
      */
     static Command proclaim(int keyspace, io.quorate.v1.Fence wireFence, Bytes value) {
         Fence place = fence(keyspace, wireFence);
-        long lease =
-                LockQueue.lease(place.key())
-                        .orElseThrow(
-                                () ->
-                                        GrpcErrors.invalid(
-                                                "the fence's key belongs to no candidate"));
+        long lease = LockQueue.lease(place.key()).orElse(0);
+        if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
         // Check that the key is attached to its lease: an ordinary key may be named like a queue
         // entry, and the right to lock must not allow changing it.

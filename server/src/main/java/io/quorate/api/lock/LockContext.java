@@ -2,17 +2,17 @@ package io.quorate.api.lock;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
-import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
-import io.quorate.call.ResponseHeaders;
-import io.quorate.replica.api.ReadCallback;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.v1.Fence;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,10 +21,6 @@ import java.util.function.LongSupplier;
  * @param clock monotonic, in nanoseconds
  */
 public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
-
-    long nanoTime() {
-        return clock.getAsLong();
-    }
 
     /**
      * Removes a queue entry and responds to the call.
@@ -36,27 +32,23 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
             StreamObserver<R> responses,
             BiFunction<ResponseHeader, Boolean, R> response) {
         Permit permit = Permit.ofCall().forLock();
-        WriteSubmitter writes = group.writes();
-        ResponseHeaders headers = group.headers();
-        KeyspaceResolver names = group.names();
-        names.resolve(
-                place.getKeyspace(),
-                responses,
-                keyspace ->
-                        writes.command(
-                                permit,
-                                LockCommands.dequeue(keyspace, place),
-                                responses,
-                                (outcome, position) ->
-                                        response.apply(
-                                                headers.ofChange(
-                                                        position, LockCommands.revision(outcome)),
-                                                LockCommands.dequeued(outcome))));
+        BiFunction<Outcome, ReplicaPosition, R> respond =
+                (done, at) -> response.apply(header(done, at), LockCommands.dequeued(done));
+        IntConsumer submit =
+                keyspace -> {
+                    Command command = LockCommands.dequeue(keyspace, place);
+                    group.writes().command(permit, command, responses, respond);
+                };
+        group.names().resolve(place.getKeyspace(), responses, submit);
+    }
+
+    /** The response header for a command that may have changed a queue. */
+    ResponseHeader header(Outcome outcome, ReplicaPosition position) {
+        return group.headers().ofChange(position, LockCommands.txn(outcome).revision());
     }
 
     /** Runs a task on the loop. Any thread may call this. */
     void onLoop(StreamObserver<?> call, Runnable what) {
-        var callback = ReadCallback.of((_, _) -> what.run(), group.failures().failing(call));
-        group.mailbox().post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
+        group.read(ReplicaInput.ReadLevel.EVENTUAL, call, (_, _) -> what.run());
     }
 }

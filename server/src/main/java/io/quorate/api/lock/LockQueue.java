@@ -112,7 +112,7 @@ record LockQueue(int keyspace, Bytes name) {
             if (!isDigit) return OptionalLong.empty();
             lease = lease << 4 | Character.digit(digit, 16);
         }
-        // Reject 0, which would match every key that has no lease.
+        // Reject 0: a key without a lease has lease 0, and would count as an entry.
         return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
     }
 
@@ -155,7 +155,7 @@ record LockQueue(int keyspace, Bytes name) {
         return place.version().createRevision();
     }
 
-    /** Chooses one of two create revisions. */
+    /** Compares the create revisions of two entries. */
     private interface Preference {
         boolean isBetter(long one, long other);
     }

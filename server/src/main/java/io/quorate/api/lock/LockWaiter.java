@@ -3,25 +3,29 @@ package io.quorate.api.lock;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
+import io.quorate.auth.ReadGuard;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.WatchSelector;
-import io.quorate.replica.api.Failure;
-import io.quorate.replica.watch.WatchEnd;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
-import io.quorate.v1.Fence;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * One lock or campaign call, which joins a queue and waits until its entry is first. It watches
@@ -36,94 +40,67 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     /** The longest time to wait that a client may ask for. */
     private static final long WAIT_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    /** Makes the call's response. */
-    interface ResponseFactory<T> {
-
-        /**
-         * @param isFirst whether the entry is first in the queue; if not, the wait has timed out
-         */
-        T of(ResponseHeader header, Fence place, boolean isFirst);
-    }
-
-    /**
-     * A lock or campaign request.
-     *
-     * @param lease the lease of the queue entry
-     * @param value the value for the entry's key; if absent, the key keeps its value
-     * @param createRevision the create revision of an existing entry; 0 to join the queue
-     * @param waitMs how long to wait; 0 for the maximum
-     */
-    record WaitRequest(
-            LockQueue queue,
-            String keyspace,
-            long lease,
-            Optional<Bytes> value,
-            long createRevision,
-            long waitMs) {
-
-        /** Throws a gRPC error if the request is invalid. */
-        void check() {
-            if (lease < 1) throw GrpcErrors.invalid("a lease's id is 1 to 2^63 - 2");
-            if (createRevision < 0) throw GrpcErrors.invalid("create_revision is over 2^63");
-            if (waitMs < 0 || waitMs > WAIT_MS_MAX) {
-                throw GrpcErrors.invalid("wait_ms is at most " + WAIT_MS_MAX);
-            }
-        }
-
-        /** The same request with its keyspace resolved. */
-        WaitRequest in(int number) {
-            return new WaitRequest(
-                    queue.in(number), keyspace, lease, value, createRevision, waitMs);
-        }
-
-        Bytes key() {
-            return queue.key(lease);
-        }
-
-        Fence place(long created) {
-            return Fence.newBuilder()
-                    .setKeyspace(keyspace)
-                    .setKey(Payloads.toWire(key()))
-                    .setCreateRevision(created)
-                    .build();
-        }
-    }
-
-    private WaitRequest request;
+    private final LockContext context;
     private final ServerCallStreamObserver<T> call;
     private final StreamObserver<?> enqueuedCall;
-    private final ResponseFactory<T> response;
-    private final LockContext context;
+    private final Function<LockResponse, T> toResponse;
     private final Permit permit = Permit.ofCall().forLock();
+    private final String keyspaceName;
+    private final long lease;
+    private final Optional<Bytes> value;
+    private final boolean hasTimeout;
     private final long deadlineNanos;
+    private LockQueue queue;
+
+    /** The create revision of this call's queue entry; 0 until the entry exists. */
     private long createRevision;
+
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
     private Bytes predecessor = Bytes.EMPTY;
     private Optional<OneShotWatch> watch = Optional.empty();
 
+    /**
+     * Throws a gRPC error if the request is invalid.
+     *
+     * @param value the value for the entry's key; if absent, the key keeps its value
+     */
     LockWaiter(
-            WaitRequest request,
+            LockContext context,
+            LockRequest request,
+            Optional<Bytes> value,
             StreamObserver<T> responses,
-            ResponseFactory<T> response,
-            LockContext context) {
-        this.request = request;
+            Function<LockResponse, T> toResponse) {
+        this.queue = LockQueue.of(request.getName());
+        check(request);
+        this.context = context;
         this.call = (ServerCallStreamObserver<T>) responses;
         this.enqueuedCall = EnqueuedCall.of(call);
-        this.response = response;
-        this.context = context;
-        this.createRevision = request.createRevision();
-        long waitMs = request.waitMs() == 0 ? WAIT_MS_MAX : request.waitMs();
-        this.deadlineNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+        this.toResponse = toResponse;
+        this.keyspaceName = request.getContext().getKeyspace();
+        this.lease = request.getLease();
+        this.value = value;
+        this.createRevision = request.getCreateRevision();
+        this.hasTimeout = request.getWaitMs() != 0;
+        long waitMs = hasTimeout ? request.getWaitMs() : WAIT_MS_MAX;
+        this.deadlineNanos = context.clock().getAsLong() + TimeUnit.MILLISECONDS.toNanos(waitMs);
         call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
+    }
+
+    private static void check(LockRequest request) {
+        if (request.getLease() < 1) throw GrpcErrors.invalid("a lease's id is 1 to 2^63 - 2");
+        if (request.getCreateRevision() < 0)
+            throw GrpcErrors.invalid("create_revision is over 2^63");
+        if (request.getWaitMs() < 0 || request.getWaitMs() > WAIT_MS_MAX)
+            throw GrpcErrors.invalid("wait_ms is at most " + WAIT_MS_MAX);
     }
 
     /** Joins the queue, unless the request names an existing entry, and starts to wait. */
     void begin() {
-        context.group().names().resolve(request.keyspace(), call, this::begin);
+        context.group().names().resolve(keyspaceName, call, this::begin);
     }
 
     private void begin(int keyspace) {
-        request = request.in(keyspace);
+        queue = queue.in(keyspace);
         if (createRevision != 0) checkRank();
         else enqueue();
     }
@@ -133,13 +110,9 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                 Observers.of(
                         this::enqueued,
                         refused -> Responses.fail(call, (StatusRuntimeException) refused));
-        context.group()
-                .writes()
-                .command(
-                        permit,
-                        LockCommands.enqueue(request.queue(), request.lease(), request.value()),
-                        entered,
-                        (outcome, _) -> LockCommands.enqueued(outcome));
+        Command command = LockCommands.enqueue(queue, lease, value);
+        WriteSubmitter writes = context.group().writes();
+        writes.command(permit, command, entered, (outcome, _) -> LockCommands.enqueued(outcome));
     }
 
     private void enqueued(OptionalLong created) {
@@ -156,14 +129,10 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     private void checkRank() {
         if (call.isCancelled()) return;
-        context.group()
-                .reads()
-                .query(
-                        request.queue().keyspace(),
-                        permit.locking(request.queue().name()),
-                        enqueuedCall,
-                        view -> request.queue().rank(view, request.key(), createRevision),
-                        this::ranked);
+        ReadGuard guard = permit.locking(queue.name());
+        Function<KeyValueView, LockQueue.Rank> rank =
+                view -> queue.rank(view, queue.key(lease), createRevision);
+        context.group().reads().query(queue.keyspace(), guard, enqueuedCall, rank, this::ranked);
     }
 
     private void ranked(ResponseHeader seen, LockQueue.Rank rank) {
@@ -187,16 +156,12 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     /** Watches the preceding queue entry for the remaining wait time. */
     private void watchAfter(long revision) {
-        long left = deadlineNanos - context.nanoTime();
+        long left = deadlineNanos - context.clock().getAsLong();
         if (left <= 0) {
             respond(header, false);
             return;
         }
-        var selector =
-                new WatchSelector(
-                        KeySpan.ofKey(request.queue().keyspace(), predecessor),
-                        WatchSelector.Kinds.ALL,
-                        WatchSelector.Previous.LEFT_OUT);
+        var selector = WatchSelector.allOf(KeySpan.ofKey(queue.keyspace(), predecessor));
         var next = new OneShotWatch(context, selector, revision + 1, left, this);
         watch = Optional.of(next);
         next.begin();
@@ -215,31 +180,37 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     @Override
     public void othersChanged(long through) {
-        if (request.waitMs() == 0) return;
+        if (!hasTimeout) return;
         watch.ifPresent(OneShotWatch::cancel);
         watchAfter(through);
     }
 
     @Override
     public void idle() {
-        if (request.waitMs() == 0) return;
+        if (!hasTimeout) return;
         watch.ifPresent(OneShotWatch::cancel);
         respond(header, false);
     }
 
-    /** Rechecks the queue if a compaction ended the watch, and otherwise fails the call. */
     @Override
-    public void ended(WatchEnd why) {
-        if (why instanceof WatchEnd.Compacted) checkRank();
-        else enqueuedCall.onError(context.group().failures().of(why));
+    public void compacted() {
+        checkRank();
     }
 
     @Override
-    public void failed(Failure why) {
-        enqueuedCall.onError(context.group().failures().of(why));
+    public void failed(StatusRuntimeException why) {
+        enqueuedCall.onError(why);
     }
 
+    /**
+     * @param isFirst whether the entry is first in the queue; if not, the wait has timed out
+     */
     private void respond(ResponseHeader seen, boolean isFirst) {
-        Responses.send(call, response.of(seen, request.place(createRevision), isFirst));
+        var response = LockResponse.newBuilder().setHeader(seen).setHeld(isFirst);
+        response.getFenceBuilder()
+                .setKeyspace(keyspaceName)
+                .setKey(Payloads.toWire(queue.key(lease)))
+                .setCreateRevision(createRevision);
+        Responses.send(call, toResponse.apply(response.build()));
     }
 }

@@ -1,10 +1,10 @@
 package io.quorate.api.lock;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.transport.Responses;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.UnlockRequest;
 import io.quorate.v1.UnlockResponse;
 
@@ -21,38 +21,15 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> responses) {
-        Responses.checked(responses, () -> begin(request, responses));
-    }
-
-    private void begin(LockRequest request, StreamObserver<LockResponse> responses) {
-        var waitRequest =
-                new LockWaiter.WaitRequest(
-                        LockQueue.of(request.getName()),
-                        request.getContext().getKeyspace(),
-                        request.getLease(),
-                        Optional.empty(),
-                        request.getCreateRevision(),
-                        request.getWaitMs());
-        waitRequest.check();
-        LockWaiter.ResponseFactory<LockResponse> response =
-                (header, place, isFirst) ->
-                        LockResponse.newBuilder()
-                                .setHeader(header)
-                                .setFence(place)
-                                .setHeld(isFirst)
-                                .build();
-        new LockWaiter<>(waitRequest, responses, response, context).begin();
+        new LockWaiter<>(context, request, Optional.empty(), responses, lock -> lock).begin();
     }
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> responses) {
-        context.dequeue(
-                request.getFence(),
-                responses,
-                (header, isReleased) ->
-                        UnlockResponse.newBuilder()
-                                .setHeader(header)
-                                .setReleased(isReleased)
-                                .build());
+        context.dequeue(request.getFence(), responses, LocksService::unlocked);
+    }
+
+    private static UnlockResponse unlocked(ResponseHeader header, Boolean isReleased) {
+        return UnlockResponse.newBuilder().setHeader(header).setReleased(isReleased).build();
     }
 }

@@ -1,12 +1,13 @@
 package io.quorate.api.lock;
 
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.group.GroupContext;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchBatch;
 import io.quorate.replica.watch.WatchEnd;
@@ -20,8 +21,8 @@ import java.util.Optional;
 final class OneShotWatch implements ReadCallback, WatchSink {
 
     /**
-     * Receives the result. One of {@link #changed}, {@link #ended} and {@link #failed} is called,
-     * once, on the event loop.
+     * Receives the result, on the event loop. Exactly one of {@link #changed}, {@link #compacted}
+     * and {@link #failed} is called, unless the wait is canceled.
      */
     interface Listener {
 
@@ -36,17 +37,17 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         /** Other changes were made, up to a revision. The wait goes on, and its timer restarts. */
         default void othersChanged(long through) {}
 
-        /** The watch was ended before a matching change. */
-        void ended(WatchEnd why);
+        /** A compaction has removed revisions that the watch has not seen yet. */
+        void compacted();
 
-        /** The wait could not begin. */
-        void failed(Failure why);
+        /** The watch could not begin, or was ended. */
+        void failed(StatusRuntimeException why);
 
-        /** No change was made for some time. The wait goes on unless it is {@link #cancel}led. */
-        void idle();
+        /** No change was made for some time. The wait goes on, unless the listener cancels it. */
+        default void idle() {}
     }
 
-    private final ReplicaMailbox mailbox;
+    private final GroupContext group;
     private final WatchHub hub;
     private final WatchSelector filter;
     private final long from;
@@ -57,7 +58,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
     private boolean isOver;
 
     /**
-     * @param from the first revision that counts; this node has applied the one before it
+     * @param from the first revision to watch; this node has applied the revision before it
      * @param idleNanos how often to call {@link Listener#idle}
      */
     OneShotWatch(
@@ -66,7 +67,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
             long from,
             long idleNanos,
             Listener listener) {
-        this.mailbox = context.group().mailbox();
+        this.group = context.group();
         this.hub = context.hub();
         this.filter = filter;
         this.from = from;
@@ -76,13 +77,14 @@ final class OneShotWatch implements ReadCallback, WatchSink {
 
     /** Begins to wait. Any thread may call this. */
     void begin() {
-        mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, this));
+        group.mailbox().post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, this));
     }
 
     /** Ends the wait, because nobody needs it any more. */
     void cancel() {
         isOver = true;
-        watch.ifPresent(id -> mailbox.post(new ReplicaInput.FromWatch(new WatchSignal.Closed(id))));
+        if (watch.isEmpty()) return;
+        group.mailbox().post(new ReplicaInput.FromWatch(new WatchSignal.Closed(watch.get())));
     }
 
     @Override
@@ -92,7 +94,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
 
     @Override
     public void failed(Failure failure) {
-        if (!isOver) listener.failed(failure);
+        if (!isOver) listener.failed(group.failures().of(failure));
     }
 
     @Override
@@ -100,7 +102,10 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         return true;
     }
 
-    /** Handles a batch. The first confirms the watch; a later empty one means it is idle. */
+    /**
+     * Handles a batch of events. The first batch confirms that the watch is open. A later batch
+     * without events means that the idle time has passed.
+     */
     @Override
     public void send(WatchBatch batch) {
         boolean isOpening = isFirstBatch;
@@ -120,6 +125,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
     public void end(WatchEnd why) {
         if (isOver) return;
         isOver = true;
-        listener.ended(why);
+        if (why instanceof WatchEnd.Compacted) listener.compacted();
+        else listener.failed(group.failures().of(why));
     }
 }

@@ -4,23 +4,18 @@ import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
-import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Keys;
-import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.WatchSelector;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.watch.WatchHub;
-import io.quorate.transport.Responses;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.WatchFilter;
 import io.quorate.v1.WatchGrpc;
@@ -30,6 +25,7 @@ import io.quorate.v1.WatchResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Serves watches. It checks requests, and the watch hub, which all watches of a group share, sends
@@ -37,11 +33,14 @@ import java.util.function.Consumer;
  */
 public final class WatchService extends WatchGrpc.WatchImplBase {
 
-    /** Lets an in-process caller obtain a trigger that makes its watch report progress soon. */
+    /**
+     * Lets etcd's API request progress notifications. The service passes it a task that makes the
+     * new watch report its progress soon.
+     */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});
 
-    /** Lets an in-process caller keep its watch open while there is no leader. */
+    /** Lets etcd's API keep its watch open while this member knows no leader. */
     public static final Context.Key<BooleanSupplier> WAITS_FOR_LEADER =
             Context.keyWithDefault("waits-for-leader", () -> false);
 
@@ -56,57 +55,45 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
      */
     private static final long PROGRESS_MS_DEFAULT = TimeUnit.MINUTES.toMillis(1);
 
-    private final ReplicaMailbox mailbox;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-    private final KeyspaceResolver names;
-    private final WatchHub hub;
-    private final ResponseBudget responseBudget;
-    private final WireEventCache events;
+    final GroupContext group;
+    final WatchHub hub;
+    final ResponseBudget responseBudget;
+    final WireEventCache events;
 
     public WatchService(
-            GroupContext context,
+            GroupContext group,
             WatchHub hub,
             ResponseBudget responseBudget,
             WireEventCache events) {
-        this.events = events;
-        this.names = context.names();
-        this.mailbox = context.mailbox();
-        this.headers = context.headers();
-        this.failures = context.failures();
+        this.group = group;
         this.hub = hub;
         this.responseBudget = responseBudget;
+        this.events = events;
     }
 
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> responses) {
-        Responses.checked(responses, () -> begin(request, responses));
-    }
 
-    private void begin(WatchRequest request, StreamObserver<WatchResponse> responses) {
-        ReadLevel level = ReadLevel.of(request.getContext(), headers);
+        ReadLevel level = ReadLevel.of(request.getContext(), group.headers());
         if (level instanceof ReadLevel.AtRevision) {
             throw GrpcErrors.invalid(
                     "a watch begins at from_revision; at_revision is only for reads");
         }
         if (request.getFromRevision() < 0) throw GrpcErrors.invalid("from_revision is over 2^63");
-        var _ = selector(request, Keyspaces.DEFAULT); // refuses wrong keys and filters at once
-        var stream =
-                new WatchStream(
-                        (ServerCallStreamObserver<WatchResponse>) responses,
-                        mailbox,
-                        headers,
-                        failures,
-                        hub,
-                        keyspace -> selector(request, keyspace),
-                        request.getFromRevision(),
-                        TimeUnit.MILLISECONDS.toNanos(progressMs(request)),
-                        responseBudget,
-                        events,
-                        WAITS_FOR_LEADER.get());
+        checkKeys(request);
+        WatchSelector.Kinds kinds = kinds(request);
+        long progressNanos = TimeUnit.MILLISECONDS.toNanos(progressMs(request));
+        var previous =
+                request.getPrevious()
+                        ? WatchSelector.Previous.SHOWN
+                        : WatchSelector.Previous.LEFT_OUT;
+        IntFunction<WatchSelector> filter =
+                keyspace -> new WatchSelector(KeySpan.of(keys(request, keyspace)), kinds, previous);
         ReadGuard guard = Permit.ofCall().reading(keyspace -> keys(request, keyspace));
+        var call = (ServerCallStreamObserver<WatchResponse>) responses;
+        var stream = new WatchStream(this, call, request, guard, filter, progressNanos);
         PROGRESS_TRIGGER.get().accept(stream::requestProgress);
-        stream.begin(level, request.getContext().getKeyspace(), guard, names);
+        stream.begin(level);
     }
 
     private static Keys keys(WatchRequest request, int keyspace) {
@@ -117,29 +104,16 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 : new Keys.One(keyspace, Requests.bytes(request.getKey()));
     }
 
-    private static WatchSelector selector(WatchRequest request, int keyspace) {
-        return new WatchSelector(
-                span(request, keyspace),
-                kinds(request),
-                request.getPrevious()
-                        ? WatchSelector.Previous.SHOWN
-                        : WatchSelector.Previous.LEFT_OUT);
-    }
-
-    private static KeySpan span(WatchRequest request, int keyspace) {
-        return switch (request.getKeysCase()) {
-            case KEY -> {
-                Bytes key = Requests.bytes(request.getKey());
-                Requests.check(Limits.whyInvalidKey(key));
-                yield KeySpan.ofKey(keyspace, key);
-            }
-            case RANGE -> range(keyspace, request.getRange());
+    private static void checkKeys(WatchRequest request) {
+        switch (request.getKeysCase()) {
+            case KEY -> Requests.check(Limits.whyInvalidKey(Requests.bytes(request.getKey())));
+            case RANGE -> checkRange(request.getRange());
             case KEYS_NOT_SET ->
                     throw GrpcErrors.invalid("the watch has neither a key nor a range");
-        };
+        }
     }
 
-    private static KeySpan range(int keyspace, KeyRange range) {
+    private static void checkRange(KeyRange range) {
         Bytes start = Requests.bytes(range.getStart());
         Bytes end = Requests.bytes(range.getEnd());
         Requests.check(Limits.whyInvalidBound(start));
@@ -147,7 +121,6 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         if (!end.isEmpty() && start.compareTo(end) >= 0) {
             throw GrpcErrors.invalid("the range is empty, because its end is not after its start");
         }
-        return KeySpan.ofRange(keyspace, start, end);
     }
 
     private static WatchSelector.Kinds kinds(WatchRequest request) {

@@ -1,13 +1,10 @@
 package io.quorate.api.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.quorate.api.group.KeyspaceResolver;
+import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.FailureCallback;
-import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
-import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.access.Access;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.session.Floor;
@@ -16,14 +13,13 @@ import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchBatch;
 import io.quorate.replica.watch.WatchEnd;
-import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchSignal;
 import io.quorate.replica.watch.WatchSink;
 import io.quorate.transport.Responses;
+import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
 import java.util.Optional;
@@ -41,64 +37,46 @@ final class WatchStream implements WatchSink {
     /** The stream accepts nothing while this many bytes wait for the client. */
     private static final int WAITING_BYTES_MAX = 16 << 10;
 
+    private final WatchService service;
+    private final GroupContext group;
     private final ServerCallStreamObserver<WatchResponse> call;
-    private final ReplicaMailbox mailbox;
-    private final ResponseHeaders headers;
-    private final GrpcErrors failures;
-    private final WatchHub hub;
+    private final WatchRequest request;
+    private final ReadGuard guard;
     private final IntFunction<WatchSelector> filter;
-    private final long from;
     private final long progressNanos;
-    private final ResponseBudget responseBudget;
-    private final WireEventCache events;
-    private final BooleanSupplier waitsForLeader;
+    private final BooleanSupplier waitsForLeader = WatchService.WAITS_FOR_LEADER.get();
     private Optional<Long> watch = Optional.empty();
     private long epoch;
-    private ReadGuard guard = (_, _) -> Access.DENIED;
     private int keyspaceId;
-    private String keyspaceName = "";
     private long keyspaceCreated;
 
     WatchStream(
+            WatchService service,
             ServerCallStreamObserver<WatchResponse> call,
-            ReplicaMailbox mailbox,
-            ResponseHeaders headers,
-            GrpcErrors failures,
-            WatchHub hub,
+            WatchRequest request,
+            ReadGuard guard,
             IntFunction<WatchSelector> filter,
-            long from,
-            long progressNanos,
-            ResponseBudget responseBudget,
-            WireEventCache events,
-            BooleanSupplier waitsForLeader) {
+            long progressNanos) {
+        this.service = service;
+        this.group = service.group;
         this.call = call;
-        this.mailbox = mailbox;
-        this.headers = headers;
-        this.failures = failures;
-        this.hub = hub;
+        this.request = request;
+        this.guard = guard;
         this.filter = filter;
-        this.from = from;
         this.progressNanos = progressNanos;
-        this.responseBudget = responseBudget;
-        this.events = events;
-        this.waitsForLeader = waitsForLeader;
     }
 
     /**
-     * Opens the watch at its first revision, or at the current one as the consistency level defines
-     * it.
+     * Opens the watch at the requested revision. If the request names none, the watch begins after
+     * the revision that a read at this consistency level sees.
      */
-    void begin(ReadLevel now, String keyspace, ReadGuard ofKeys, KeyspaceResolver names) {
-        guard = ofKeys;
-        keyspaceName = keyspace;
+    void begin(ReadLevel now) {
+        String keyspace = request.getContext().getKeyspace();
         call.setOnReadyThreshold(WAITING_BYTES_MAX);
         call.setOnReadyHandler(() -> signal(WatchSignal.Ready::new));
         call.setOnCancelHandler(() -> signal(WatchSignal.Closed::new));
-        names.read(
-                callback -> opening(now, callback),
-                keyspace,
-                FailureCallback.of(call, failures),
-                this::open);
+        FailureCallback caller = group.names().failureCallback(call);
+        group.names().read(callback -> opening(now, callback), keyspace, caller, this::open);
     }
 
     /**
@@ -106,6 +84,7 @@ final class WatchStream implements WatchSink {
      * it has, or until it learns that the revision does not exist.
      */
     private ReplicaInput.Request opening(ReadLevel now, ReadCallback callback) {
+        long from = request.getFromRevision();
         if (from == 0) return now.read(callback);
         if (from == 1) return ReadLevel.EVENTUAL.read(callback);
         return new ReplicaInput.ReadAtLeast(from - 1, callback);
@@ -116,21 +95,24 @@ final class WatchStream implements WatchSink {
     }
 
     private void signal(LongFunction<WatchSignal> what) {
-        watch.ifPresent(id -> mailbox.post(new ReplicaInput.FromWatch(what.apply(id))));
+        watch.ifPresent(id -> group.mailbox().post(new ReplicaInput.FromWatch(what.apply(id))));
     }
 
     private void open(KeyValueMachine state, ReplicaPosition position, int keyspace) {
-        if (!guard.admits(state, keyspace, FailureCallback.of(call, failures))) return;
+        if (!guard.admits(state, keyspace, group.names().failureCallback(call))) return;
         keyspaceId = keyspace;
         epoch = position.epoch();
-        // Note the keyspace's creation revision only in group 1, whose revision it is. Any other
-        // group is deleted with its keyspace, so it needs none.
-        if (failures.group().isFirst()) {
-            keyspaceCreated =
-                    state.keyspaces().named(keyspaceName).map(Keyspace::createdRevision).orElse(0L);
+        // The creation revision tells a client whether a keyspace is still the same one. Only group
+        // 1
+        // needs it, because any other group is deleted together with its keyspace.
+        if (group.failures().group().isFirst()) {
+            Optional<Keyspace> named = state.keyspaces().named(request.getContext().getKeyspace());
+            keyspaceCreated = named.map(Keyspace::createdRevision).orElse(0L);
         }
         if (call.isCancelled()) return;
-        watch = hub.open(filter.apply(keyspace), from, progressNanos, this);
+        watch =
+                service.hub.open(
+                        filter.apply(keyspace), request.getFromRevision(), progressNanos, this);
     }
 
     @Override
@@ -146,8 +128,8 @@ final class WatchStream implements WatchSink {
     @Override
     public boolean isReady() {
         if (!call.isReady()) return false;
-        if (responseBudget.hasCapacity()) return true;
-        responseBudget.whenAvailable(() -> signal(WatchSignal.Ready::new));
+        if (service.responseBudget.hasCapacity()) return true;
+        service.responseBudget.whenAvailable(() -> signal(WatchSignal.Ready::new));
         return false;
     }
 
@@ -157,15 +139,15 @@ final class WatchStream implements WatchSink {
         var position = new ReplicaPosition(batch.term(), new Floor(epoch, batch.revision()));
         var response =
                 WatchResponse.newBuilder()
-                        .setHeader(headers.ofWatch(position))
+                        .setHeader(group.headers().ofWatch(position))
                         .setThrough(batch.through())
                         .setKeyspaceCreatedRevision(keyspaceCreated);
-        for (KeyEvent event : batch.events()) response.addEvents(events.of(event));
+        for (KeyEvent event : batch.events()) response.addEvents(service.events.of(event));
         call.onNext(response.build());
     }
 
     @Override
     public void end(WatchEnd why) {
-        Responses.fail(call, failures.of(why));
+        Responses.fail(call, group.failures().of(why));
     }
 }

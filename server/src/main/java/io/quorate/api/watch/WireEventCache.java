@@ -20,7 +20,8 @@ import java.util.Optional;
 public final class WireEventCache {
 
     /**
-     * The heap overhead of a cached event, beyond its key and values: two forms and a map entry.
+     * The heap overhead of a cached event, beyond its key and values: the event, its wire form and
+     * a map entry.
      */
     private static final int OBJECT_BYTES = 640;
 

@@ -166,9 +166,9 @@ class LockQueueTest {
     void leavingTheQueueReportsItsRevision() {
         long created = enter(QUEUE, 1, ANY);
         var left = apply(LockCommands.dequeue(1, place(1, created)));
-        assertEquals(created + 1, LockCommands.revision(left));
+        assertEquals(created + 1, LockCommands.txn(left).revision());
         var said = apply(LockCommands.dequeue(1, place(1, created)));
-        assertEquals(created + 1, LockCommands.revision(said), "it changed nothing");
+        assertEquals(created + 1, LockCommands.txn(said).revision(), "it changed nothing");
     }
 
     private static Fence place(long lease, long created) {
