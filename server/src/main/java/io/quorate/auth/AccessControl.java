@@ -17,8 +17,8 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.RemoteEnd;
+import io.quorate.transport.Responses;
 import io.quorate.v1.AccessPolicy;
-import io.quorate.wire.AuthorizationHeader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Authentication and authorization on one node: creates the interceptors for both ports, and holds
- * their shared state. Runs on the event loop.
+ * Authentication and authorization on one node: creates the authorizer of each call, and holds what
+ * all calls share. Runs on the event loop.
  */
 public final class AccessControl {
 
@@ -144,7 +144,8 @@ public final class AccessControl {
     }
 
     /**
-     * Whether authentication is on, and this node cannot tell at once that the caller is signed in.
+     * Whether authentication is on, and the caller is not known to be signed in. A token that this
+     * node has not verified yet does not count.
      *
      * @param authorization the value of the authorization header
      */
@@ -158,10 +159,10 @@ public final class AccessControl {
 
     /** Verifies a token that is new to this node, and caches it for {@link #isUnauthenticated}. */
     public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
-        var headers = new Metadata();
-        authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
+
         RemoteEnd remote = RemoteEnd.of(call);
-        authenticator.read(headers, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
+        authenticator.read(
+                authorization, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
     }
 
     /**
@@ -176,11 +177,10 @@ public final class AccessControl {
                 RemoteEnd remote = RemoteEnd.of(call);
                 if (!rights.first().isEnabled() || remote.isEncrypted() || isMember(remote))
                     return next.startCall(call, headers);
-                call.close(
+                Status why =
                         Status.PERMISSION_DENIED.withDescription(
-                                "users are on, so members need TLS"),
-                        new Metadata());
-                return new ServerCall.Listener<>() {};
+                                "users are on, so members need TLS");
+                return Responses.refuse(call, why.asRuntimeException());
             }
         };
     }
@@ -206,8 +206,8 @@ public final class AccessControl {
     }
 
     /**
-     * Reauthorizes open streams: all if rights have changed, and once a second those whose
-     * credential has expired.
+     * Authorizes open streams again: all streams if the rights have changed, and once a second the
+     * streams whose token has expired.
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
@@ -302,7 +302,7 @@ public final class AccessControl {
         return calls;
     }
 
-    /** Ends the threads. Any thread may call this. */
+    /** Stops the threads that check tokens and passwords. Any thread may call this. */
     public void stop() {
         tokens.stop();
         passwords.stop();

@@ -1,6 +1,5 @@
 package io.quorate.auth;
 
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.AccessErrors;
 import io.quorate.core.Bytes;
@@ -40,30 +39,29 @@ final class Authenticator {
     }
 
     /**
-     * Reads the credential of a call at the client port. Calls back at once, unless a token has to
-     * be verified.
+     * Reads a client's credential from its authorization header or its certificate. Calls back at
+     * once, unless a token has to be verified.
      */
     void read(
-            Metadata headers,
+            Optional<String> header,
             RemoteEnd remote,
             String address,
             Consumer<StatusRuntimeException> refused,
             Consumer<Credential> then) {
-        Optional<Credential> ready = known(headers, remote);
-        if (ready.isPresent()) then.accept(ready.get());
-        else
-            tokens.parse(secret(headers.get(AuthorizationHeader.KEY)))
-                    .ifPresentOrElse(
-                            token -> verify(token, address, refused, then),
-                            () -> then.accept(new Credential.Invalid()));
+        Optional<Credential> ready = known(header, remote);
+        if (ready.isPresent()) {
+            then.accept(ready.get());
+            return;
+        }
+        Optional<Tokens.Signed> token = tokens.parse(secret(header.orElseThrow()));
+        if (token.isPresent()) verify(token.get(), address, refused, then);
+        else then.accept(new Credential.Invalid());
     }
 
-    /** The credential of a call, unless it may be a token that is yet to be verified. */
-    Optional<Credential> known(Metadata headers, RemoteEnd remote) {
-        return known(Optional.ofNullable(headers.get(AuthorizationHeader.KEY)), remote);
-    }
-
-    /** The credential from an authorization header, unless it may be an unverified token. */
+    /**
+     * The credential in an authorization header; empty if it may be a token that is not verified
+     * yet.
+     */
     Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
         if (header.isEmpty()) return Optional.of(certificate(remote));
         String secret = secret(header.get());
@@ -126,15 +124,18 @@ final class Authenticator {
             }
             case Credential.Certificate(Optional<String> user, List<String> fingerprints) -> {
                 index();
-                yield !Collections.disjoint(indexed.revokedCertificates(), fingerprints)
-                        ? Optional.empty()
-                        : Optional.of(
-                                user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS));
+                boolean isRevoked =
+                        !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
+                Caller named = user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS);
+                yield isRevoked ? Optional.empty() : Optional.of(named);
             }
         };
     }
 
-    /** Whether a credential authenticates a user, or is anonymous and anonymous has a right. */
+    /**
+     * Whether a credential authenticates a user. A missing credential counts if the user anonymous
+     * has any right.
+     */
     boolean isSignedIn(Credential credential) {
         Optional<Caller> caller = caller(credential);
         return caller.isPresent()
@@ -142,7 +143,7 @@ final class Authenticator {
                         == Access.ALLOWED;
     }
 
-    @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
+    @SuppressWarnings("ReferenceEquality") // Each change of the accounts makes a new instance.
     private void index() {
         if (indexed == known.first()) return;
         indexed = known.first();

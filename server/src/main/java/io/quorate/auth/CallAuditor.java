@@ -76,7 +76,10 @@ final class CallAuditor implements AuditedCall.Origin {
         };
     }
 
-    /** Notes who is signing in, but only a known user: another name may be a misplaced password. */
+    /**
+     * Notes who is signing in, but only if that user exists. An unknown name may be a password
+     * typed into the wrong field.
+     */
     @Override
     public void requested(Object request) {
         if (request instanceof SignInRequest signIn)

@@ -7,11 +7,11 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.auth.limit.CallUsage;
 import io.quorate.call.AccessErrors;
 import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
 import io.quorate.core.access.User;
-import io.quorate.core.command.Command;
 import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.engine.GroupId;
 import io.quorate.transport.RemoteEnd;
@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  */
 public final class CallAuthorizer {
 
-    /** The decision. */
+    /** The result of authorizing a call or a request. */
     public sealed interface Verdict {
 
         record Allowed() implements Verdict {}
@@ -81,13 +81,7 @@ public final class CallAuthorizer {
         this.port = port;
         this.policy = policy;
         this.remote = remote;
-        this.permit =
-                new Permit(
-                        node.rights(),
-                        group,
-                        address,
-                        Optional.of(Caller.ANONYMOUS),
-                        Command.Purpose.DIRECT);
+        this.permit = new Permit(node.rights(), group, address);
     }
 
     public Permit permit() {
@@ -104,7 +98,7 @@ public final class CallAuthorizer {
         permit.setGroup(routed);
     }
 
-    /** Starts the call, and writes its lines if this node has an audit log. */
+    /** Starts the call, and records it in the audit log if this node has one. */
     public <Q, A> ServerCall.Listener<Q> audit(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return node.audit().isEmpty()
@@ -124,12 +118,13 @@ public final class CallAuthorizer {
                     credential = shown;
                     then.run();
                 };
+        Authenticator authenticator = node.authenticator();
         Runnable read =
                 () -> {
-                    if (areUsersOn())
-                        node.authenticator()
-                                .read(headers, remote, permit.address(), refused, accept);
-                    else accept.accept(Authenticator.certificate(remote));
+                    if (!areUsersOn()) accept.accept(Authenticator.certificate(remote));
+                    else
+                        authenticator.read(
+                                header(headers), remote, permit.address(), refused, accept);
                 };
         // A new member may not know yet that authentication is on, so it catches up rather than
         // ignore a credential.
@@ -141,12 +136,14 @@ public final class CallAuthorizer {
         else read.run();
     }
 
+    private static Optional<String> header(Metadata headers) {
+        return Optional.ofNullable(headers.get(AuthorizationHeader.KEY));
+    }
+
     /** Begins to count the call toward its user's limits; empty if no limits apply. */
     public Optional<CallUsage> openUsage(ServerCall<?, ?> call) {
-        return node.limiter()
-                .flatMap(
-                        limiter ->
-                                limitedCaller().map(caller -> limiter.open(caller.user(), call)));
+        if (node.limiter().isEmpty()) return Optional.empty();
+        return limitedCaller().map(caller -> node.limiter().get().open(caller.user(), call));
     }
 
     void setCredential(Credential shown) {
@@ -165,9 +162,12 @@ public final class CallAuthorizer {
         return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
     }
 
-    /** Whether the last decision may no longer hold. */
+    /**
+     * Whether the call must be authorized again, because the rights have changed or are too stale,
+     * or its token has expired.
+     */
     public boolean isOutdated() {
-        return authorizedVersion != node.rights().newest(group()).version()
+        return authorizedVersion != accounts().version()
                 || hasExpired()
                 || node.sync().isTooStale();
     }
@@ -183,23 +183,16 @@ public final class CallAuthorizer {
 
     /** The caller's user name, if known. A deleted user appears as its number. */
     Optional<String> userName() {
-        if (isIdentified) {
-            return permit.caller()
-                    .map(Caller::user)
-                    .map(
-                            number ->
-                                    Optional.ofNullable(
-                                                    node.rights()
-                                                            .newest(group())
-                                                            .users()
-                                                            .get(number))
-                                            .map(User::name)
-                                            .orElse("#" + number));
-        }
+        if (isIdentified) return permit.caller().map(Caller::user).map(this::nameOf);
         boolean isByCertificate =
                 policy == AccessPolicy.ACCESS_FIRST_USER
                         || (policy != AccessPolicy.ACCESS_OPEN && !areUsersOn());
         return remote.user().filter(_ -> isByCertificate);
+    }
+
+    private String nameOf(long number) {
+        User user = accounts().users().get(number);
+        return user == null ? "#" + number : user.name();
     }
 
     /** Rate-limits a user's change to its own account. Returns the refusal, if any. */
@@ -212,17 +205,16 @@ public final class CallAuthorizer {
     /** The caller, if per-user limits apply to it: not to root, and not at the peer port. */
     private Optional<Caller> limitedCaller() {
         if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
-        return permit.caller()
-                .filter(
-                        caller ->
-                                node.rights()
-                                                .newest(group())
-                                                .authorize(caller, user -> user.has(Right.ROOT))
-                                        != Access.ALLOWED);
+        Predicate<Privileges> isRoot = user -> user.has(Right.ROOT);
+        return permit.caller().filter(its -> accounts().authorize(its, isRoot) != Access.ALLOWED);
+    }
+
+    private Accounts accounts() {
+        return node.rights().newest(group());
     }
 
     private boolean areUsersOn() {
-        return node.rights().newest(group()).isEnabled();
+        return accounts().isEnabled();
     }
 
     /**
@@ -232,14 +224,15 @@ public final class CallAuthorizer {
      */
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
-        authorizedVersion = node.rights().newest(group()).version();
+        authorizedVersion = accounts().version();
         boolean isOfPeer = port == AccessControl.Port.PEERS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse to enable authentication in open mode: that allows only anonymous access, which
-        // this node is configured to refuse.
+        // Refuse to enable authentication in open mode, in which anonymous callers have root's
+        // rights.
+        // This node refuses anonymous callers, so nobody could sign in or add a user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -321,8 +314,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. A missing right does not fail a whole pipeline, whose operations are
-     * refused one by one, nor a write with a sequence number, which the state machine refuses.
+     * Authorizes one request. A missing right is not final for a pipeline, whose operations are
+     * refused one by one, or for an exactly-once write, which only the state machine may refuse.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // Setting a password needs a token or root. Otherwise a stolen API key or certificate could
@@ -350,36 +343,29 @@ public final class CallAuthorizer {
     private Verdict ofUser(Predicate<Privileges> required) {
         Optional<Verdict> refusal = identify();
         if (refusal.isPresent()) return refusal.get();
-        Access access =
-                node.rights()
-                        .authorize(
-                                node.rights().newest(group()),
-                                permit.caller().orElseThrow(),
-                                user -> node.rights().sees(user, group()) && required.test(user));
+        KnownRights known = node.rights();
+        Predicate<Privileges> mayCall = user -> known.sees(user, group()) && required.test(user);
+        Access access = known.authorize(accounts(), permit.caller().orElseThrow(), mayCall);
         return access == Access.ALLOWED ? ALLOWED : refused(access);
     }
 
     /** Authenticates the caller and stores it in the permit. Returns the refusal, if any. */
     private Optional<Verdict> identify() {
-
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);
         if (node.requiresUsers()) caller = caller.filter(its -> !its.isAnonymous());
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
-        setCaller(caller.get());
+        permit.setCaller(caller);
+        isIdentified = true;
         return Optional.empty();
     }
 
-    private void setCaller(Caller caller) {
-        permit.setCaller(Optional.of(caller));
-        isIdentified = true;
-    }
-
     /**
-     * Whether the method is allowed even with stale rights. An operator must be able to see why a
-     * member has no leader, and to promote its site.
+     * Whether the method is allowed even at a member that has long had no leader, and so may know
+     * outdated rights. An operator must be able to see why the member has no leader, and to promote
+     * its standby site.
      */
     private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE

@@ -27,10 +27,10 @@ public final class KnownRights {
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
 
     private Lookup last = new Lookup(Accounts.NONE, Caller.ANONYMOUS, Optional.empty());
-    private final Map<GroupId, KeyValueMachine> states = new HashMap<>();
+    private final Map<GroupId, KeyValueMachine> otherGroups = new HashMap<>();
     private final Supplier<Directory> directory;
 
-    /** Group 1's entry of {@code states}, cached because each call reads it a dozen times. */
+    /** Group 1's state. It is not in the map, because each call reads it a dozen times. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     /**
@@ -41,13 +41,13 @@ public final class KnownRights {
     }
 
     void add(GroupId group, KeyValueMachine state) {
-        states.put(group, state);
         if (group.isFirst()) first = Optional.of(state);
+        else otherGroups.put(group, state);
     }
 
     void remove(GroupId group) {
-        states.remove(group);
         if (group.isFirst()) first = Optional.empty();
+        else otherGroups.remove(group);
     }
 
     /** Group 1's accounts, the only copy that includes the secrets. */
@@ -59,7 +59,7 @@ public final class KnownRights {
      * Like {@link Accounts#authorize}, but caches the last caller's privileges, because calls come
      * in bursts and each is checked several times.
      */
-    @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
+    @SuppressWarnings("ReferenceEquality") // Each change of the accounts makes a new instance.
     Access authorize(Accounts accounts, Caller caller, Predicate<Privileges> required) {
         if (!accounts.isEnabled()) return Access.ALLOWED;
         Lookup known = last;
@@ -72,13 +72,16 @@ public final class KnownRights {
                 : Access.UNAUTHENTICATED;
     }
 
-    /** The newer of group 1's accounts and a group's copy. Either replica may lag. */
+    /**
+     * The newer of group 1's accounts and the copy of them in another group. Either replica on this
+     * node may lag.
+     */
     Accounts newest(GroupId group) {
         return group.isFirst() ? first() : first().orNewer(of(group));
     }
 
     private Accounts of(GroupId group) {
-        KeyValueMachine state = states.get(group);
+        KeyValueMachine state = otherGroups.get(group);
         return state == null ? Accounts.NONE : state.accounts();
     }
 
@@ -96,7 +99,7 @@ public final class KnownRights {
 
     /** Whether this id belongs to a consensus group on this node, rather than a ring. */
     boolean hasLog(GroupId group) {
-        return states.containsKey(group);
+        return group.isFirst() ? first.isPresent() : otherGroups.containsKey(group);
     }
 
     /** Whether group 1 has applied a keyspace with this name. */
@@ -127,10 +130,7 @@ public final class KnownRights {
     /** The keyspaces whose groups on this node have not yet applied this accounts version. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
-                .filter(
-                        location ->
-                                location.ring().isEmpty()
-                                        && of(location.group()).version() < version)
+                .filter(home -> home.ring().isEmpty() && of(home.group()).version() < version)
                 .map(location -> location.keyspace().name())
                 .toList();
     }

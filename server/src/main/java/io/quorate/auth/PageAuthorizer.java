@@ -2,6 +2,7 @@ package io.quorate.auth;
 
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.quorate.auth.CallAuthorizer.Verdict;
 import io.quorate.auth.audit.AuditLine;
 import io.quorate.call.CallFailedException;
 import io.quorate.call.CallListener;
@@ -78,30 +79,23 @@ public final class PageAuthorizer {
             this.user = user;
             this.remote = RemoteEnd.plain(new InetSocketAddress(request.address(), 0));
             this.authorizer =
-                    new CallAuthorizer(
-                            node,
+                    node.authorizer(
                             AccessControl.Port.CLIENTS,
                             policy,
                             GroupId.FIRST,
                             remote,
-                            remote.ipAddress());
+                            new Metadata());
         }
 
         void begin() {
-            var headers = new Metadata();
-            request.secret()
-                    .ifPresent(
-                            secret ->
-                                    headers.put(
-                                            AuthorizationHeader.KEY,
-                                            AuthorizationHeader.text(secret)));
-            node.authenticator()
-                    .read(headers, remote, remote.ipAddress(), this::refuse, this::authorize);
+            Optional<String> header = request.secret().map(AuthorizationHeader::text);
+            String address = remote.ipAddress();
+            node.authenticator().read(header, remote, address, this::refuse, this::authorize);
         }
 
         /**
-         * Authorizes the request, catching up before a refusal. The refusal stands even if the
-         * catch-up fails, because a page is easy to reload.
+         * Authorizes the request. Before it refuses, this node catches up on the rights. The
+         * refusal stands even if the catch-up fails, because a page is easy to reload.
          */
         private void authorize(Credential credential) {
             authorizer.setCredential(credential);
@@ -111,11 +105,9 @@ public final class PageAuthorizer {
 
         private Optional<StatusRuntimeException> whyNot() {
             return switch (authorizer.authorize(Optional.empty(), (_, _) -> false)) {
-                case CallAuthorizer.Verdict.Allowed(), CallAuthorizer.Verdict.Doubtful() ->
-                        Optional.empty();
-                case CallAuthorizer.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
-                case CallAuthorizer.Verdict.Rejected(StatusRuntimeException why) ->
-                        Optional.of(why);
+                case Verdict.Allowed(), Verdict.Doubtful() -> Optional.empty();
+                case Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
+                case Verdict.Rejected(StatusRuntimeException why) -> Optional.of(why);
             };
         }
 
@@ -128,20 +120,13 @@ public final class PageAuthorizer {
             ErrorReason reason = GrpcErrors.detail(why).getReason();
             CallListener.Refusal.ofCode(why.getStatus().getCode().name())
                     .ifPresent(node.calls()::refused);
-            node.audit()
-                    .ifPresent(
-                            log ->
-                                    log.file()
-                                            .add(
-                                                    new AuditLine()
-                                                            .text(
-                                                                    "user",
-                                                                    authorizer
-                                                                            .userName()
-                                                                            .orElse(""))
-                                                            .text("address", remote.ipAddress())
-                                                            .text("call", request.path())
-                                                            .text("outcome", reason.name())));
+            var line =
+                    new AuditLine()
+                            .text("user", authorizer.userName().orElse(""))
+                            .text("address", remote.ipAddress())
+                            .text("call", request.path())
+                            .text("outcome", reason.name());
+            node.audit().ifPresent(log -> log.file().add(line));
             user.completeExceptionally(new CallFailedException(why));
         }
     }

@@ -40,7 +40,10 @@ public final class Passwords {
     /** Caches correct passwords by stored hash, as HMACs under a key of this process. */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** The HMACs of wrong attempts. Repeating one reveals nothing, so it is not throttled. */
+    /**
+     * The HMACs of wrong attempts. Repeating a wrong attempt reveals nothing new, so it is not
+     * charged to the rate limit.
+     */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /** The number of pending checks per client network. */
@@ -61,16 +64,10 @@ public final class Passwords {
     /** Hashes a new password. An empty password gives an empty hash. */
     public void hash(
             String password, Consumer<StatusRuntimeException> refused, Consumer<String> then) {
+        Optional<String> invalid = Secrets.whyInvalidPassword(password);
         if (password.isEmpty()) then.accept("");
-        else
-            Secrets.whyInvalidPassword(password)
-                    .ifPresentOrElse(
-                            why -> refused.accept(GrpcErrors.invalid(why)),
-                            () ->
-                                    worker.run(
-                                            () -> Secrets.hashPassword(password, rounds),
-                                            refused,
-                                            then));
+        else if (invalid.isPresent()) refused.accept(GrpcErrors.invalid(invalid.get()));
+        else worker.run(() -> Secrets.hashPassword(password, rounds), refused, then);
     }
 
     /**

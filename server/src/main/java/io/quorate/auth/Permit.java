@@ -38,13 +38,7 @@ public final class Permit {
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
     /** The permit for work outside any call. While authentication is on, it counts as anonymous. */
-    public static final Permit ANONYMOUS =
-            new Permit(
-                    NO_RIGHTS,
-                    GroupId.FIRST,
-                    "",
-                    Optional.of(Caller.ANONYMOUS),
-                    Command.Purpose.DIRECT);
+    public static final Permit ANONYMOUS = new Permit(NO_RIGHTS, GroupId.FIRST, "");
 
     /** The permit for a node's own requests, which are always allowed. */
     public static final Permit NODE =
@@ -60,7 +54,12 @@ public final class Permit {
     /** The calling user; empty if the caller is a node. */
     private Optional<Caller> caller;
 
-    Permit(
+    /** A permit for a call whose caller is anonymous until it is authenticated. */
+    Permit(KnownRights known, GroupId group, String address) {
+        this(known, group, address, Optional.of(Caller.ANONYMOUS), Command.Purpose.DIRECT);
+    }
+
+    private Permit(
             KnownRights known,
             GroupId group,
             String address,
@@ -134,7 +133,8 @@ public final class Permit {
     }
 
     /**
-     * A guard that authorizes a read of keys again when it is served, and its keyspace is known.
+     * A guard that checks the right to read these keys again when the read is served. Only then is
+     * the keyspace's id known, from which {@code keys} makes the keys.
      */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {

@@ -21,7 +21,7 @@ public interface ReadGuard {
         return Optional.empty();
     }
 
-    /** Whether the read may be served. If not, this has told its caller why. */
+    /** Whether the read may be served. If not, this method tells the caller why. */
     default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
         Access access = authorize(state, keyspace);
         if (access != Access.ALLOWED) caller.refused(AccessErrors.of(access));

@@ -1,8 +1,9 @@
 package io.quorate.auth;
 
+import static io.quorate.call.Requests.bytes;
+
 import com.google.protobuf.ByteString;
 
-import io.quorate.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
@@ -48,44 +49,33 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     public boolean mayRange(RangeRequest range) {
-        return isOfBackup(range.getContext())
-                || user.covers(
-                        Right.READ,
-                        keyspace(range.getContext()),
-                        bytes(range.getStart()),
-                        bytes(range.getEnd()));
+        if (isOfBackup(range.getContext())) return true;
+        int keyspace = keyspace(range.getContext());
+        return user.covers(Right.READ, keyspace, bytes(range.getStart()), bytes(range.getEnd()));
     }
 
     public boolean mayWatch(WatchRequest watch) {
-        return covers(
-                Right.READ,
-                keyspace(watch.getContext()),
-                watch.hasRange(),
-                watch.getKey(),
-                watch.getRange());
+        int keyspace = keyspace(watch.getContext());
+        return covers(Right.READ, keyspace, watch.hasRange(), watch.getKey(), watch.getRange());
     }
 
     public boolean mayPut(PutRequest put) {
+        int keyspace = keyspace(put.getContext());
         return mayFence(put.getContext())
-                && mayPut(
-                        keyspace(put.getContext()),
-                        put.getKey(),
-                        put.getLease(),
-                        put.getReturnPrevious());
+                && mayPut(keyspace, put.getKey(), put.getLease(), put.getReturnPrevious());
     }
 
     public boolean mayDelete(DeleteRequest delete) {
         int keyspace = keyspace(delete.getContext());
-        return mayFence(delete.getContext())
-                && changes(
-                        delete.getReturnPrevious(),
-                        right ->
-                                covers(
-                                        right,
-                                        keyspace,
-                                        delete.hasRange(),
-                                        delete.getKey(),
-                                        delete.getRange()));
+        Predicate<Right> has =
+                right ->
+                        covers(
+                                right,
+                                keyspace,
+                                delete.hasRange(),
+                                delete.getKey(),
+                                delete.getRange());
+        return mayFence(delete.getContext()) && changes(delete.getReturnPrevious(), has);
     }
 
     public boolean mayUpdate(UpdateRequest update) {
@@ -120,11 +110,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     public boolean maySeeLeader(LeaderRequest leader) {
-        return user.covers(
-                Right.READ,
-                keyspace(leader.getContext()),
-                after(leader.getName(), "/"),
-                after(leader.getName(), "0"));
+        // The keys of an election lie between NAME/ and NAME0, since '0' follows '/'.
+        int keyspace = keyspace(leader.getContext());
+        ByteString name = leader.getName();
+        return user.covers(Right.READ, keyspace, after(name, "/"), after(name, "0"));
     }
 
     public boolean mayWriteSomewhere() {
@@ -159,9 +148,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether only the state machine may refuse a request. A write with a sequence number may be a
-     * retry of one applied while its user still had the right, so it must not be answered "not
-     * done" here.
+     * Whether only the state machine may refuse a request. An exactly-once write may be the retry
+     * of a write that was applied while its user still had the right, so it must not be answered
+     * "not done" here.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)
@@ -187,9 +176,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     private boolean mayRun(int keyspace, Txn txn) {
-        for (Compare compare : txn.getComparesList()) {
-            if (!covers(
-                    Right.READ, keyspace, compare.hasRange(), compare.getKey(), compare.getRange()))
+        for (Compare its : txn.getComparesList()) {
+            if (!covers(Right.READ, keyspace, its.hasRange(), its.getKey(), its.getRange()))
                 return false;
         }
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
@@ -198,25 +186,28 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     private boolean mayRun(int keyspace, TxnOperation operation) {
         TxnPut put = operation.getPut();
-        TxnDelete delete = operation.getDelete();
+
         TxnRead read = operation.getRead();
         return switch (operation.getOperationCase()) {
             case PUT -> mayPut(keyspace, put.getKey(), put.getLease(), put.getReturnPrevious());
-            case DELETE ->
-                    changes(
-                            delete.getReturnPrevious(),
-                            right ->
-                                    covers(
-                                            right,
-                                            keyspace,
-                                            delete.hasRange(),
-                                            delete.getKey(),
-                                            delete.getRange()));
+            case DELETE -> mayDelete(keyspace, operation.getDelete());
             case READ ->
                     covers(Right.READ, keyspace, read.hasRange(), read.getKey(), read.getRange());
             case TXN -> mayRun(keyspace, operation.getTxn());
             case OPERATION_NOT_SET -> true;
         };
+    }
+
+    private boolean mayDelete(int keyspace, TxnDelete delete) {
+        return changes(
+                delete.getReturnPrevious(),
+                right ->
+                        covers(
+                                right,
+                                keyspace,
+                                delete.hasRange(),
+                                delete.getKey(),
+                                delete.getRange()));
     }
 
     private boolean mayPut(int keyspace, ByteString key, long lease, boolean returnsPrevious) {
@@ -269,9 +260,5 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     private static Bytes after(ByteString name, String suffix) {
         return bytes(name.concat(ByteString.copyFromUtf8(suffix)));
-    }
-
-    private static Bytes bytes(ByteString key) {
-        return Requests.bytes(key);
     }
 }

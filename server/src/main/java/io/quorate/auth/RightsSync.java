@@ -25,7 +25,7 @@ public final class RightsSync {
         void caughtUp(boolean isCurrent);
     }
 
-    /** The limit on waiting calls. A canceled one stays queued, with up to 8 KiB of headers. */
+    /** The limit on waiting calls. A canceled call stays queued, with up to 8 KiB of headers. */
     private static final int WAITING_MAX = 2_048;
 
     /**
@@ -91,8 +91,8 @@ public final class RightsSync {
     }
 
     /**
-     * Notifies the listeners after this event loop iteration, at whose end the other groups learn
-     * the new rights.
+     * Notifies the listeners in a later task. The other groups learn the new rights only at the end
+     * of the current event loop iteration.
      */
     private void ended(List<Listener> asked, boolean isCurrent) {
         loop.execute(

@@ -29,7 +29,7 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /** Why this cannot be a password; empty if it can. */
+    /** Why a text is not a valid password; empty if it is valid. */
     public static Optional<String> whyInvalidPassword(String password) {
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
         return bytes == 0 || bytes > PASSWORD_BYTES_MAX
@@ -43,12 +43,15 @@ public final class Secrets {
         return text(rounds, salt, pbkdf2(password, salt, rounds));
     }
 
-    /** A dummy hash for a user without one, so that a failed check takes equally long. */
+    /**
+     * A dummy hash for an unknown user or a user without a password, so that checking it takes as
+     * long as checking a real hash.
+     */
     static String hashOfNoPassword(int rounds) {
         return text(rounds, new byte[SALT_BYTES], new byte[KEY_BYTES]);
     }
 
-    /** Computes a PBKDF2 hash, which is slow on purpose. */
+    /** Whether a password has this hash. It computes PBKDF2, which is slow on purpose. */
     public static boolean matches(String password, String hash) {
         String[] parts = hash.split("\\$", -1);
         if (!parts[0].equals(METHOD)) return false;

@@ -154,32 +154,29 @@ public final class Tokens {
         return verified.get(text);
     }
 
-    /** Empty unless the text has the form of a token of this cluster. */
+    /**
+     * Parses a token without verifying it. Empty if the text is malformed or names another cluster.
+     */
     Optional<Signed> parse(String text) {
         Expiry expiry = text.startsWith(PREFIX) ? Expiry.FIXED : Expiry.SLIDING;
         if (!text.startsWith(expiry.prefix) || text.length() > CHARACTERS_MAX)
             return Optional.empty();
         try {
-            Bytes bytes =
-                    Bytes.wrap(
-                            Base64.getUrlDecoder().decode(text.substring(expiry.prefix.length())));
-            return RowReader.untrusted(
-                            bytes,
-                            from ->
-                                    new Signed(
-                                            text,
-                                            from.fixedLong(),
-                                            from.sized(),
-                                            Credential.Token.of(
-                                                    expiry,
-                                                    from.varint(),
-                                                    new Caller(from.varint(), from.varint()),
-                                                    from.varint()),
-                                            from.rest()))
+            byte[] bytes = Base64.getUrlDecoder().decode(text.substring(expiry.prefix.length()));
+            return RowReader.untrusted(Bytes.wrap(bytes), from -> read(text, expiry, from))
                     .filter(token -> token.clusterId() == clusterId);
         } catch (IllegalArgumentException noBase64) {
             return Optional.empty();
         }
+    }
+
+    private static Signed read(String text, Expiry expiry, RowReader from) {
+        long clusterId = from.fixedLong();
+        Bytes publicKey = from.sized();
+        long epoch = from.varint();
+        var caller = new Caller(from.varint(), from.varint());
+        var claims = Credential.Token.of(expiry, epoch, caller, from.varint());
+        return new Signed(text, clusterId, publicKey, claims, from.rest());
     }
 
     /** Whether the token's public key is the signing key of a member. */
@@ -219,10 +216,8 @@ public final class Tokens {
             signature.initVerify(
                     KeyFactory.getInstance(ALGORITHM)
                             .generatePublic(new X509EncodedKeySpec(token.publicKey().toArray())));
-            signature.update(
-                    signed(
-                            content(token.clusterId(), token.publicKey(), token.claims()),
-                            token.claims()));
+            RowWriter content = content(token.clusterId(), token.publicKey(), token.claims());
+            signature.update(signed(content, token.claims()));
             return signature.verify(token.signature().toArray());
         } catch (SignatureException | InvalidKeySpecException | InvalidKeyException malformed) {
             return false;

@@ -166,7 +166,7 @@ public final class AuditFile implements AutoCloseable {
         return true;
     }
 
-    /** Records the result of a write. Returns true if it differs from the previous result. */
+    /** Records a successful write. Returns true if the write before it had failed. */
     private synchronized boolean succeeded() {
         boolean wasFailing = isFailing;
         isFailing = false;
@@ -174,7 +174,10 @@ public final class AuditFile implements AutoCloseable {
         return wasFailing;
     }
 
-    /** Records the result of a write. Returns true if it differs from the previous result. */
+    /**
+     * Records a failed write, and schedules a retry. Returns true if the write before it had
+     * succeeded.
+     */
     private synchronized boolean failed() {
         boolean wasFailing = isFailing;
         isFailing = true;

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Writes the audit lines of one call: a line at its first response, or at its end if it has none. A
- * stream that fails later gets a second line, and a pipeline gets one per operation. Runs on the
- * event loop, but services may respond from any thread.
+ * Writes the audit lines of one call: a line at its first response, or at its end if it has no
+ * response. A stream that fails later gets a second line, and a pipeline gets a line for each
+ * operation. Runs on the event loop, but services may respond from any thread.
  */
 public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -39,7 +39,10 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private static final String OK = "OK";
 
-    /** The outcome if the client left before the result was known. A write may have applied. */
+    /**
+     * The outcome to log if the client left before the result was known. A write may still have
+     * been applied.
+     */
     private static final String CANCELLED = "CANCELLED";
 
     private record Operation(String call, RequestSubject subject) {

@@ -96,13 +96,7 @@ final class SubjectWriter {
             case WatchRequest watch when watch.hasRange() ->
                     range(watch.getContext(), watch.getRange());
             case WatchRequest watch -> key(watch.getContext(), watch.getKey());
-            case RangeRequest range ->
-                    range(
-                            range.getContext(),
-                            KeyRange.newBuilder()
-                                    .setStart(range.getStart())
-                                    .setEnd(range.getEnd())
-                                    .build());
+            case RangeRequest range -> range(range.getContext(), range.getStart(), range.getEnd());
             case LockRequest lock -> key(lock.getContext(), lock.getName());
             case CampaignRequest campaign -> key(campaign.getContext(), campaign.getName());
             case LeaderRequest leader -> key(leader.getContext(), leader.getName());
@@ -125,8 +119,13 @@ final class SubjectWriter {
     }
 
     private void range(RequestContext context, KeyRange range) throws IOException {
-        key(context, range.getStart());
-        bytes("end", range.getEnd());
+        range(context, range.getStart(), range.getEnd());
+    }
+
+    private void range(RequestContext context, ByteString start, ByteString end)
+            throws IOException {
+        key(context, start);
+        bytes("end", end);
     }
 
     private void fence(Fence fence) throws IOException {
@@ -163,7 +162,7 @@ final class SubjectWriter {
             case String text -> json.writeString(text.substring(0, take(text.length())));
             case EnumValueDescriptor constant -> json.writeString(constant.getName());
             case Boolean claim -> json.writeBoolean(claim);
-            // A string, as in protobuf's JSON, because many parsers round large numbers.
+            // Write a long as a string, like protobuf's JSON: many parsers round large numbers.
             case Long number -> json.writeString(Long.toUnsignedString(number));
             default -> json.writeString(value.toString());
         }

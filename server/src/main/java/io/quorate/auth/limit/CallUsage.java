@@ -94,7 +94,7 @@ public final class CallUsage {
         }
     }
 
-    /** Gives back all that the call holds. */
+    /** Releases the memory and the watch that the call has counted toward its user's limits. */
     public void ended() {
         synchronized (user) {
             if (isEnded) return;

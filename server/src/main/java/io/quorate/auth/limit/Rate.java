@@ -11,8 +11,8 @@ final class Rate {
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The cap on the bucket's debt. Watches are charged but never slowed, so the debt could
-     * otherwise grow without end.
+     * The cap on the bucket's debt. The responses of a watch are charged but never delayed, so the
+     * debt could otherwise grow without end.
      */
     private static final long DEBT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 

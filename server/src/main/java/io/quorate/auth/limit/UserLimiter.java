@@ -45,15 +45,11 @@ public final class UserLimiter {
 
     /** Begins to count a call of the user with this number. */
     public CallUsage open(long user, ServerCall<?, ?> call) {
+        long requests = memory.requests().bytesMax();
+        long responses = memory.responses().bytesMax();
         UserUsage usage =
                 users.computeIfAbsent(
-                        user,
-                        _ ->
-                                new UserUsage(
-                                        limits,
-                                        memory.requests().bytesMax(),
-                                        memory.responses().bytesMax(),
-                                        nowNanos()));
+                        user, _ -> new UserUsage(limits, requests, responses, nowNanos()));
         return new CallUsage(this, usage, call, RemoteEnd.of(call).address());
     }
 

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 /** One user's current resource usage at this member. Callers synchronize on it. */
 final class UserUsage {
 
-    /** The retry delay at the connection or watch limit; a guess, as those may stay open. */
+    /**
+     * The retry delay at the limit on connections or watches. It is a guess, because nobody knows
+     * when one of them will close.
+     */
     private static final long PLACE_RETRY_MILLIS = 1_000;
 
     private static final long MEMORY_RETRY_MILLIS = 20;
