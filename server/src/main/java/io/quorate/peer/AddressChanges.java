@@ -36,8 +36,8 @@ final class AddressChanges {
     /**
      * A member's change of address.
      *
-     * @param from its address in the log when it restarted. If the log has another one by now, that
-     *     one is newer
+     * @param from the member's address in the log when it restarted. If the log has a different
+     *     address by now, the move is outdated
      */
     private record Move(String from, String to) {}
 
@@ -54,7 +54,7 @@ final class AddressChanges {
         moves.put(member, new Move(from, to));
     }
 
-    /** The address that a member has left; empty once its new one is committed. */
+    /** The old address of a member that has moved; empty once its new address is committed. */
     Optional<String> from(NodeId member) {
         return Optional.ofNullable(moves.get(member)).map(Move::from);
     }
@@ -77,8 +77,8 @@ final class AddressChanges {
     }
 
     /**
-     * Forgets the moves of non-members, and committed moves, which could otherwise undo a later
-     * change back to the old address.
+     * Forgets the moves of nodes that are no longer members, and the moves that are committed. A
+     * committed move that stayed here could undo a later change back to the old address.
      */
     private void removeCommitted(Members committed) {
         moves.keySet().retainAll(committed.ids());

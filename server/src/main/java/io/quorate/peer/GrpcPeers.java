@@ -5,7 +5,6 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
@@ -52,8 +51,8 @@ public final class GrpcPeers implements Outbox {
     private static final long REMOVED_LINK_SECONDS = 10;
 
     /**
-     * The greatest number of links: one for every member, and as many for members that this node
-     * does not know yet.
+     * The limit on links: one for every possible member, and as many again for nodes that this
+     * node's log does not name yet.
      */
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
@@ -64,7 +63,7 @@ public final class GrpcPeers implements Outbox {
     private final PeerDirectory directory;
     private final Handshake handshake;
     private final LostDiskGuard lostDiskGuard;
-    private final ReplicaMailbox mailbox;
+
     private final IntSupplier clusterVersion;
     private final SortedMap<NodeId, String> movedTo;
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
@@ -104,29 +103,27 @@ public final class GrpcPeers implements Outbox {
         this.self = self;
         this.codec = codec;
         this.lostDiskGuard = lostDiskGuard;
-        this.mailbox = mailbox;
+
         this.movedTo = movedTo;
         this.moves = new AddressChanges(mailbox);
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
-        directory.setZone(self.node(), self.zone());
-        directory.setCapacity(self.node(), self.capacity());
+        directory.addSelf(self);
         this.handshake =
                 new Handshake(
                         self,
-                        this::status,
+                        () -> mailbox.status().engine(),
                         clusterVersion,
                         known,
                         node -> isInOtherGroup(node) || isFenced.test(node));
     }
 
-    /** Sets which removed nodes may still connect, so that they learn of a site promotion. */
+    /**
+     * Sets which removed nodes may still connect: those of a site that a promoted standby site has
+     * replaced, which must learn of the promotion.
+     */
     public void admit(Predicate<NodeId> fenced) {
         isFenced = fenced;
-    }
-
-    private EngineStatus status() {
-        return mailbox.status().engine();
     }
 
     /** A builder for a channel to a peer. The host name is resolved for each connection. */
@@ -137,7 +134,7 @@ public final class GrpcPeers implements Outbox {
         return builder;
     }
 
-    /** Opens the links. Each reopens itself when it breaks. On the loop. */
+    /** Opens the links. A link reopens itself when it breaks. Call on the event loop. */
     public void open() {
         isOpen = true;
         links.values().forEach(PeerLink::open);
@@ -178,8 +175,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Whether a group other than group 1 may need this node. One whose members are still unknown
-     * may need any node.
+     * Whether a group other than group 1 may need this peer. A group whose members are still
+     * unknown may need any peer.
      */
     private boolean isInOtherGroup(NodeId node) {
         return otherGroups.values().stream()
@@ -230,8 +227,9 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Uses the address that a peer has advertised. This node's log may lack the peer or its move,
-     * and then this is the only address at which to reply and get the rest of the log.
+     * Uses the address that a peer has advertised. This node's log may not name the peer yet, or
+     * only at an old address. Then this is the only address at which this node can reply and get
+     * the rest of the log.
      */
     void onHello(NodeId peer, String address) {
         linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
@@ -296,7 +294,8 @@ public final class GrpcPeers implements Outbox {
      * report: this node's ring replicas may still need them, although its log may not name them.
      */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
-        if (members.isRemoved(by)) return; // A sole survivor has left that cluster behind.
+        // Ignore a node that this node has removed, as after a recovery with --sole-survivor.
+        if (members.isRemoved(by)) return;
         isReportedRemoved = true;
         addresses.forEach(
                 (name, address) -> {
@@ -322,7 +321,7 @@ public final class GrpcPeers implements Outbox {
                 .allMatch(known -> known == incarnation);
     }
 
-    /** Whether a member was found at an address that all members can dial. */
+    /** Whether a member answers at this address, and all members can dial the address. */
     private boolean isAt(NodeId member, String address) {
         Address there = Address.parse(address);
         if (there.isSix() && !supportsIpv6()) return false;
@@ -356,10 +355,11 @@ public final class GrpcPeers implements Outbox {
     public SortedMap<NodeId, String> reachable() {
         var addresses = new TreeMap<NodeId, String>();
         links.forEach(
-                (peer, link) ->
-                        link.connectedAddress()
-                                .filter(_ -> directory.probes().on(peer) != MemberLiveness.DEAD)
-                                .ifPresent(there -> addresses.put(peer, there.toString())));
+                (peer, link) -> {
+                    if (directory.probes().on(peer) == MemberLiveness.DEAD) return;
+                    link.connectedAddress()
+                            .ifPresent(there -> addresses.put(peer, there.toString()));
+                });
         return addresses;
     }
 
@@ -391,7 +391,10 @@ public final class GrpcPeers implements Outbox {
         directory.probes().setMembers(probed());
     }
 
-    /** The members to probe. Those of an older release answer no probes, and would look dead. */
+    /**
+     * The members that the failure detector probes. A member of an older release answers no probes
+     * and would look dead, so it is left out.
+     */
     private List<NodeId> probed() {
         if (!lostDiskGuard.participates()) return List.of();
         if (clusterVersion.getAsInt() >= ClusterVersion.WITH_PROBES) return otherMembers;
@@ -410,8 +413,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Whether every member supports IPv6 addresses. Members of the first release stop when they see
-     * one.
+     * Whether every member supports IPv6 addresses. A member of the first release stops when it
+     * finds such an address in the log.
      */
     public boolean supportsIpv6() {
         return clusterVersion.getAsInt() > ClusterVersion.FIRST;

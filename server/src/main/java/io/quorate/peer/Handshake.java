@@ -100,12 +100,8 @@ final class Handshake {
     /** Why a hello is refused, as a sentence for the logs of both nodes. */
     Optional<String> whyNotWelcome(Hello hello) {
         if (hello.getProtocol() != PROTOCOL) {
-            return Optional.of(
-                    self.node()
-                            + " speaks peer protocol "
-                            + PROTOCOL
-                            + ", not "
-                            + hello.getProtocol());
+            String why = "%s speaks peer protocol %s, not %s";
+            return Optional.of(why.formatted(self.node(), PROTOCOL, hello.getProtocol()));
         }
         if (hello.getClusterId() != self.clusterId()) {
             return Optional.of(
@@ -115,17 +111,12 @@ final class Handshake {
                             + lostDiskOfNonMember(hello).map(why -> " " + why).orElse(""));
         }
         if (!hello.getTo().equals(self.node().name())) {
-            return Optional.of(
-                    "the node at this address is " + self.node() + ", not '" + hello.getTo() + "'");
+            String why = "the node at this address is %s, not '%s'";
+            return Optional.of(why.formatted(self.node(), hello.getTo()));
         }
         if (!hello.getEngine().equals(self.engine())) {
-            return Optional.of(
-                    self.node()
-                            + " runs engine '"
-                            + self.engine()
-                            + "', not '"
-                            + hello.getEngine()
-                            + "'");
+            String why = "%s runs engine '%s', not '%s'";
+            return Optional.of(why.formatted(self.node(), self.engine(), hello.getEngine()));
         }
         if (clusterVersion(hello) < clusterVersion.getAsInt()) {
             return Optional.of(

@@ -19,7 +19,10 @@ final class PeerAddresses {
      */
     private static final long CONNECT_TIMEOUT_MILLIS = 500;
 
-    /** The timeout doubles at most this many times, for slow networks. */
+    /**
+     * The connect timeout doubles after each round of failed attempts, for slow networks, but at
+     * most this many times.
+     */
     private static final int DOUBLINGS_MAX = 5;
 
     private Optional<Address> moved = Optional.empty();
@@ -43,9 +46,9 @@ final class PeerAddresses {
     }
 
     /**
-     * Records the address that the peer advertises. Returns whether it is new. A loopback address
-     * is ignored unless another candidate is one, since a node that listens on all interfaces may
-     * name it.
+     * Records the address that the peer advertises. Returns whether it is new. A node that listens
+     * on all interfaces may advertise a loopback address, so that is ignored unless another
+     * candidate is a loopback address too.
      */
     boolean advertisedAt(Address address) {
         if (advertised.equals(Optional.of(address))) return false;

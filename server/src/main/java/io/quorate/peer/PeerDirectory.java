@@ -1,6 +1,8 @@
 package io.quorate.peer;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.placement.Sites;
+import io.quorate.peer.v1.Hello;
 
 import java.util.Collections;
 import java.util.Map;
@@ -57,14 +59,26 @@ public final class PeerDirectory {
         incarnations.put(peer, incarnation);
     }
 
-    /** The number of the peer's data directory; 0 if this node has not heard from it yet. */
+    /**
+     * The random id of the peer's data directory; 0 if this node has not heard from the peer yet.
+     */
     public long incarnation(NodeId peer) {
         return incarnations.getOrDefault(peer, 0L);
     }
 
-    /** A peer has reported the highest cluster version that it supports. */
-    void setClusterVersion(NodeId peer, int clusterVersion) {
-        clusterVersions.put(peer, clusterVersion);
+    /** Records this node's own zone and capacity. */
+    void addSelf(LocalNodeInfo self) {
+        zones.put(self.node(), self.zone());
+        capacities.put(self.node(), self.capacity());
+    }
+
+    /** Records what a peer has said about itself in its hello. */
+    void onHello(NodeId peer, Hello hello) {
+        announced(peer, hello.getClientAddress(), hello.getIncarnation());
+        clusterVersions.put(peer, Handshake.clusterVersion(hello));
+        zones.put(peer, hello.getZone());
+        sites.put(peer, hello.getSite().isEmpty() ? Sites.DEFAULT : hello.getSite());
+        capacities.put(peer, StoreCapacity.of(hello));
     }
 
     /**
@@ -74,26 +88,14 @@ public final class PeerDirectory {
         return clusterVersions.getOrDefault(peer, 0);
     }
 
-    void setCapacity(NodeId node, StoreCapacity capacity) {
-        capacities.put(node, capacity);
-    }
-
     /** How many groups and rings a node can hold, as it last reported. */
     public StoreCapacity capacity(NodeId node) {
         return capacities.getOrDefault(node, StoreCapacity.UNLIMITED);
     }
 
-    void setZone(NodeId node, String zone) {
-        zones.put(node, zone);
-    }
-
     /** The zones of this node, and of the peers that it has heard from. */
     public Map<NodeId, String> zones() {
         return Collections.unmodifiableMap(zones);
-    }
-
-    void setSite(NodeId peer, String site) {
-        sites.put(peer, site);
     }
 
     /** The sites that peers have announced. */

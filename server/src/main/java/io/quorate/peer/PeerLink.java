@@ -130,12 +130,9 @@ final class PeerLink {
     }
 
     private void limitWait(Stream opening) {
-        addresses
-                .connectTimeoutMillis()
-                .ifPresent(
-                        timeout ->
-                                loop.schedule(
-                                        opening::endUnlessWelcome, timeout, TimeUnit.MILLISECONDS));
+        Optional<Long> millis = addresses.connectTimeoutMillis();
+        millis.ifPresent(
+                its -> loop.schedule(opening::endUnlessWelcome, its, TimeUnit.MILLISECONDS));
     }
 
     /**
@@ -289,7 +286,10 @@ final class PeerLink {
         else loop.execute(task);
     }
 
-    /** One attempt at a stream. It passes all its events to the loop. */
+    /**
+     * One stream to the peer, from its opening to its end. It handles all its events on the event
+     * loop.
+     */
     private final class Stream implements ClientResponseObserver<PeerFrame, PeerWelcome> {
 
         private final Address to;
@@ -372,16 +372,14 @@ final class PeerLink {
                     isEncrypted ? " tls=on" : "");
             ping();
             if (!isEncrypted) return;
-            connection
-                    .orElseThrow()
-                    .channel()
-                    .notifyWhenStateChanged(
-                            ConnectivityState.READY, () -> onLoop(() -> renew(this)));
+            ManagedChannel channel = connection.orElseThrow().channel();
+            channel.notifyWhenStateChanged(
+                    ConnectivityState.READY, () -> onLoop(() -> renew(this)));
         }
 
         /**
-         * Sends a ping unless one is in flight. Pings align to whole seconds, usually with a
-         * heartbeat.
+         * Sends a ping, unless the last ping is unanswered. Pings leave at whole seconds, so that
+         * they usually share a wakeup of the event loop with a heartbeat.
          */
         private void ping() {
             if (!isCurrent(this)) return;

@@ -6,30 +6,17 @@ import io.quorate.core.NodeId;
 public interface PeerListener {
 
     /** A listener that ignores everything. */
-    PeerListener NO_OP =
-            new PeerListener() {
-                @Override
-                public void connected(NodeId peer, boolean isConnected) {}
-
-                @Override
-                public void roundTripTook(NodeId peer, long nanos) {}
-
-                @Override
-                public void sent(NodeId peer, long bytes) {}
-
-                @Override
-                public void dropped(NodeId peer) {}
-            };
+    PeerListener NO_OP = new PeerListener() {};
 
     /** A link has opened or broken. */
-    void connected(NodeId peer, boolean isConnected);
+    default void connected(NodeId peer, boolean isConnected) {}
 
     /** A peer has answered a ping. The time includes the wait for the peer's loop. */
-    void roundTripTook(NodeId peer, long nanos);
+    default void roundTripTook(NodeId peer, long nanos) {}
 
     /** Messages were sent to a peer. */
-    void sent(NodeId peer, long bytes);
+    default void sent(NodeId peer, long bytes) {}
 
     /** Messages to a peer were dropped, because too many bytes wait for its connection. */
-    void dropped(NodeId peer);
+    default void dropped(NodeId peer) {}
 }

@@ -5,7 +5,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.placement.Sites;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
@@ -27,9 +26,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Receives what peers send to this node. A stream begins with a hello. The node refuses one from
- * another cluster, from another node than its certificate names, or from a member that was removed
- * or lost its disk. A malformed message ends its stream.
+ * Receives what peers send to this node. A stream begins with a hello. The node refuses a hello
+ * from another cluster, from a node other than the certificate names, or from a member that was
+ * removed or has lost its disk. A malformed message ends its stream.
  */
 public final class PeerService extends PeerGrpc.PeerImplBase {
 
@@ -40,7 +39,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private final GrpcPeers peers;
     private final Handshake handshake;
-    private final PeerCodec codec;
+
     private final PeerDirectory directory;
     private final Mailboxes mailboxes;
     private final Map<NodeId, Inbound> open = new TreeMap<>();
@@ -49,7 +48,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     public PeerService(GrpcPeers peers, Mailboxes mailboxes) {
         this.peers = peers;
         this.handshake = peers.handshake();
-        this.codec = peers.codec();
+
         this.directory = peers.directory();
         this.mailboxes = mailboxes;
     }
@@ -106,7 +105,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                     if (message.getGroup() <= 0) throw new MalformedMessage("it names no group");
                     mailboxes.post(
                             new GroupId(message.getGroup()),
-                            new ReplicaInput.FromPeer(peer, codec.decode(message)));
+                            new ReplicaInput.FromPeer(peer, peers.codec().decode(message)));
                 }
             } catch (MalformedMessage malformed) {
                 LOG.warn("malformed message from {}: {}", peer, malformed.getMessage());
@@ -143,19 +142,12 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             }
             NodeId peer = new NodeId(hello.getFrom());
             from = Optional.of(peer);
-            int clusterVersion = Handshake.clusterVersion(hello);
-            directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
-            directory.setClusterVersion(peer, clusterVersion);
-            directory.setZone(peer, hello.getZone());
-            directory.setSite(peer, hello.getSite().isEmpty() ? Sites.DEFAULT : hello.getSite());
-            directory.setCapacity(peer, StoreCapacity.of(hello));
-            if (hello.getMovedFrom().isEmpty()) {
-                peers.onHello(peer, hello.getPeerAddress());
-            } else {
-                peers.moved(peer, hello.getMovedFrom(), hello.getPeerAddress());
-            }
+            directory.onHello(peer, hello);
+            if (hello.getMovedFrom().isEmpty()) peers.onHello(peer, hello.getPeerAddress());
+            else peers.moved(peer, hello.getMovedFrom(), hello.getPeerAddress());
+            int version = Handshake.clusterVersion(hello);
             mailboxes.postAll(
-                    new ReplicaInput.PeerConnected(peer, hello.getIncarnation(), clusterVersion));
+                    new ReplicaInput.PeerConnected(peer, hello.getIncarnation(), version));
             Inbound before = open.put(peer, this);
             if (before != null && !hello.getMovesLink()) before.replace();
             directory.probes().revokeKey(peer);

@@ -25,7 +25,7 @@ public final class ProbeLinks {
     /** The failure detector. */
     public interface Prober {
 
-        /** These are the members to probe from now on. */
+        /** Sets the members to probe from now on. */
         void probe(List<NodeId> peers);
 
         /** The link to a node is open. */

@@ -75,7 +75,7 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The connection on which a call has come, if it is one of these. */
+    /** The connection on which a call arrived; empty if this tracker does not have it. */
     public Optional<Channel> of(ServerCall<?, ?> call) {
         SocketAddress here = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
         SocketAddress caller = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);

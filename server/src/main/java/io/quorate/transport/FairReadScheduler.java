@@ -19,16 +19,19 @@ import java.util.function.LongSupplier;
  */
 public final class FairReadScheduler {
 
-    /** The least time that one pass of the event loop may spend reading from clients. */
+    /**
+     * The time that one pass of the event loop may spend reading from clients. It grows if passes
+     * are slow for other reasons.
+     */
     private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The most time that one pass of the event loop may spend reading from clients. */
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait, at least one part in this many of the event loop's time goes to reading
-     * them. Otherwise a loop that is slow for other reasons would read each client so rarely that
-     * it considers the client gone.
+     * While clients wait to be read, they get at least the event loop's time divided by this.
+     * Otherwise a loop that is slow for other reasons would read each client so rarely that it
+     * considers the client gone.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 

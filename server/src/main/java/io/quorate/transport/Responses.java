@@ -13,7 +13,7 @@ public final class Responses {
 
     private Responses() {}
 
-    /** Runs the checks of a request, and fails the call with the status that they throw, if any. */
+    /** Runs a task, and fails the call with the gRPC error that the task throws, if any. */
     public static void checked(StreamObserver<?> responses, Runnable request) {
         try {
             request.run();

@@ -34,7 +34,7 @@ public final class Sockets {
 
     private Sockets() {}
 
-    /** An event loop for such sockets, whose thread does not keep the process alive. */
+    /** An event loop for these sockets. Its thread does not keep the process alive. */
     public static EventLoopGroup newLoop(String threadName) {
         return new MultiThreadIoEventLoopGroup(
                 1,
@@ -87,7 +87,7 @@ public final class Sockets {
                         .orElse(status.getDescription());
     }
 
-    /** Makes a connection notice that its other end has vanished. */
+    /** Sets TCP_USER_TIMEOUT, so that a connection breaks soon after its other end has vanished. */
     public static void setTcpUserTimeout(NettyChannelBuilder builder) {
         if (!Epoll.isAvailable()) return;
         builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS);

@@ -46,7 +46,7 @@ class GrpcPeersTest {
         var oneLoop = new TestEventLoop();
         EventLoop loop = oneLoop.loop;
         var self =
-                new LocalNodeInfo(
+                TestNodeInfo.of(
                         1, new NodeId("n1"), 1, "127.0.0.1:1", "127.0.0.1:2", "", "raft", "");
         var peers =
                 new GrpcPeers(

@@ -39,7 +39,7 @@ final class HandshakeTest {
 
     private Handshake handshake(NodeId self, long incarnation, long clusterId) {
         var identity =
-                new LocalNodeInfo(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft", "");
+                TestNodeInfo.of(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft", "");
         return new Handshake(identity, () -> status, () -> clusterVersion, this::meet, _ -> false);
     }
 

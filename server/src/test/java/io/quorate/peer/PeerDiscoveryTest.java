@@ -78,7 +78,7 @@ final class PeerDiscoveryTest {
                     new GrpcPeers(
                             loop.loop,
                             TlsDialler.PLAIN,
-                            new LocalNodeInfo(7, id, 11, "", address, "", "raft", ""),
+                            TestNodeInfo.of(7, id, 11, "", address, "", "raft", ""),
                             this,
                             () -> ClusterVersion.NEWEST,
                             PeerCodecs.ALL,

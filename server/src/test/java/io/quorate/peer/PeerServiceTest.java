@@ -82,7 +82,7 @@ final class PeerServiceTest {
         return new GrpcPeers(
                 new EmbeddedChannel().eventLoop(),
                 TlsDialler.PLAIN,
-                new LocalNodeInfo(7, self, incarnation, "h:1", "", "", "raft", ""),
+                TestNodeInfo.of(7, self, incarnation, "h:1", "", "", "raft", ""),
                 new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NONE)),
                 () -> ClusterVersion.NEWEST,
                 PeerCodecs.ALL,

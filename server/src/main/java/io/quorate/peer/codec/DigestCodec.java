@@ -61,7 +61,8 @@ public final class DigestCodec {
     }
 
     /**
-     * Decodes a health report. A later release's unknown problem still bars a member from leading.
+     * Decodes a health report. An unknown problem, sent by a later release, counts as lagging, so
+     * that the member is not chosen to lead.
      */
     private static ReplicaHealth decode(Health health) {
         return switch (health) {

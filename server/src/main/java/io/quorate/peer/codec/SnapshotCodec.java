@@ -1,6 +1,7 @@
 package io.quorate.peer.codec;
 
 import static io.quorate.peer.MalformedMessage.nonNegative;
+import static io.quorate.transport.Payloads.toWire;
 
 import com.google.protobuf.ByteString;
 
@@ -10,10 +11,7 @@ import io.quorate.peer.MessageKind;
 import io.quorate.peer.v1.PeerMessage.BodyCase;
 import io.quorate.peer.v1.SnapshotChunk;
 import io.quorate.peer.v1.SnapshotEnded;
-import io.quorate.peer.v1.SnapshotNeeded;
-import io.quorate.peer.v1.SnapshotOffer;
 import io.quorate.peer.v1.SnapshotOutcome;
-import io.quorate.peer.v1.SnapshotUnderway;
 import io.quorate.peer.v1.SnapshotWant;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
@@ -29,7 +27,7 @@ public final class SnapshotCodec {
             new MessageKind<>(
                     SnapshotMessage.class,
                     BodyCase.SNAPSHOT,
-                    (wire, message) -> wire.setSnapshot(encode(message)),
+                    (wire, message) -> encode(message, wire.getSnapshotBuilder()),
                     wire -> decode(wire.getSnapshot()));
 
     /**
@@ -40,47 +38,35 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    private static io.quorate.peer.v1.SnapshotMessage encode(SnapshotMessage message) {
-        var wire = io.quorate.peer.v1.SnapshotMessage.newBuilder();
-        return switch (message) {
-            case SnapshotMessage.Needed(long behindIndex) ->
-                    wire.setNeeded(SnapshotNeeded.newBuilder().setBehindIndex(behindIndex)).build();
-            case SnapshotMessage.Preparing() -> encode(new SnapshotMessage.Busy(UNNAMED));
+    private static void encode(
+            SnapshotMessage message, io.quorate.peer.v1.SnapshotMessage.Builder wire) {
+        switch (message) {
+            case SnapshotMessage.Needed(long index) ->
+                    wire.getNeededBuilder().setBehindIndex(index);
+            case SnapshotMessage.Preparing() ->
+                    wire.getUnderwayBuilder().setSnapshot(toWire(UNNAMED));
             case SnapshotMessage.Offer offer ->
-                    wire.setOffer(
-                                    SnapshotOffer.newBuilder()
-                                            .setManifest(
-                                                    Payloads.toWire(offer.manifest().encode())))
-                            .build();
-            case SnapshotMessage.Busy underway ->
-                    wire.setUnderway(
-                                    SnapshotUnderway.newBuilder()
-                                            .setSnapshot(Payloads.toWire(underway.snapshot())))
-                            .build();
+                    wire.getOfferBuilder().setManifest(toWire(offer.manifest().encode()));
+            case SnapshotMessage.Busy busy ->
+                    wire.getUnderwayBuilder().setSnapshot(toWire(busy.snapshot()));
             case SnapshotMessage.ChunkRequest want ->
-                    wire.setWant(
-                                    SnapshotWant.newBuilder()
-                                            .setSnapshot(Payloads.toWire(want.snapshot()))
-                                            .setFile(want.file())
-                                            .setOffset(want.offset())
-                                            .setLength(want.length()))
-                            .build();
+                    wire.getWantBuilder()
+                            .setSnapshot(toWire(want.snapshot()))
+                            .setFile(want.file())
+                            .setOffset(want.offset())
+                            .setLength(want.length());
             case SnapshotMessage.Chunk chunk ->
-                    wire.setChunk(
-                                    SnapshotChunk.newBuilder()
-                                            .setSnapshot(Payloads.toWire(chunk.snapshot()))
-                                            .setFile(chunk.file())
-                                            .setOffset(chunk.offset())
-                                            .setCrc(chunk.crc())
-                                            .setContent(Payloads.toWire(chunk.content())))
-                            .build();
+                    wire.getChunkBuilder()
+                            .setSnapshot(toWire(chunk.snapshot()))
+                            .setFile(chunk.file())
+                            .setOffset(chunk.offset())
+                            .setCrc(chunk.crc())
+                            .setContent(toWire(chunk.content()));
             case SnapshotMessage.Ended ended ->
-                    wire.setEnded(
-                                    SnapshotEnded.newBuilder()
-                                            .setSnapshot(Payloads.toWire(ended.snapshot()))
-                                            .setOutcome(encode(ended.outcome())))
-                            .build();
-        };
+                    wire.getEndedBuilder()
+                            .setSnapshot(toWire(ended.snapshot()))
+                            .setOutcome(encode(ended.outcome()));
+        }
     }
 
     private static SnapshotOutcome encode(Outcome outcome) {
@@ -93,10 +79,9 @@ public final class SnapshotCodec {
     private static SnapshotMessage decode(io.quorate.peer.v1.SnapshotMessage message)
             throws MalformedMessage {
         return switch (message.getBodyCase()) {
-            case NEEDED -> {
-                long behindIndex = nonNegative("index", message.getNeeded().getBehindIndex());
-                yield new SnapshotMessage.Needed(behindIndex);
-            }
+            case NEEDED ->
+                    new SnapshotMessage.Needed(
+                            nonNegative("index", message.getNeeded().getBehindIndex()));
             case OFFER -> {
                 try {
                     Bytes manifest = Payloads.fromWire(message.getOffer().getManifest());

@@ -44,57 +44,50 @@ public final class RaftCodec {
 
     private RaftCodec() {}
 
-    private static io.quorate.peer.v1.RaftMessage encode(RaftMessage message) {
+    private static io.quorate.peer.v1.RaftMessage.Builder encode(RaftMessage message) {
         var wire = io.quorate.peer.v1.RaftMessage.newBuilder();
         return switch (message) {
             case PreVote(long term, LogId lastLog) ->
                     wire.setPreVote(
-                                    io.quorate.peer.v1.PreVote.newBuilder()
-                                            .setTerm(term)
-                                            .setLastLogTerm(lastLog.term())
-                                            .setLastLogIndex(lastLog.index()))
-                            .build();
+                            io.quorate.peer.v1.PreVote.newBuilder()
+                                    .setTerm(term)
+                                    .setLastLogTerm(lastLog.term())
+                                    .setLastLogIndex(lastLog.index()));
             case PreVoteReply(long term, boolean voteGranted) ->
                     wire.setPreVoteReply(
-                                    io.quorate.peer.v1.PreVoteReply.newBuilder()
-                                            .setTerm(term)
-                                            .setVoteGranted(voteGranted))
-                            .build();
+                            io.quorate.peer.v1.PreVoteReply.newBuilder()
+                                    .setTerm(term)
+                                    .setVoteGranted(voteGranted));
             case RequestVote(long term, LogId lastLog, boolean isTransfer) ->
                     wire.setRequestVote(
-                                    io.quorate.peer.v1.RequestVote.newBuilder()
-                                            .setTerm(term)
-                                            .setHandedOver(isTransfer)
-                                            .setLastLogTerm(lastLog.term())
-                                            .setLastLogIndex(lastLog.index()))
-                            .build();
+                            io.quorate.peer.v1.RequestVote.newBuilder()
+                                    .setTerm(term)
+                                    .setHandedOver(isTransfer)
+                                    .setLastLogTerm(lastLog.term())
+                                    .setLastLogIndex(lastLog.index()));
             case RequestVoteReply(long term, boolean voteGranted) ->
                     wire.setRequestVoteReply(
-                                    io.quorate.peer.v1.RequestVoteReply.newBuilder()
-                                            .setTerm(term)
-                                            .setVoteGranted(voteGranted))
-                            .build();
-            case AppendEntries append -> wire.setAppendEntries(encode(append)).build();
-            case AppendEntriesReply reply -> wire.setAppendEntriesReply(encode(reply)).build();
+                            io.quorate.peer.v1.RequestVoteReply.newBuilder()
+                                    .setTerm(term)
+                                    .setVoteGranted(voteGranted));
+            case AppendEntries append -> wire.setAppendEntries(encode(append));
+            case AppendEntriesReply reply -> wire.setAppendEntriesReply(encode(reply));
             case ReadIndex(long term, long context) ->
                     wire.setReadIndex(
-                                    io.quorate.peer.v1.ReadIndex.newBuilder()
-                                            .setTerm(term)
-                                            .setContext(context))
-                            .build();
+                            io.quorate.peer.v1.ReadIndex.newBuilder()
+                                    .setTerm(term)
+                                    .setContext(context));
             case ReadIndexReply(long term, long context, boolean confirmed, long index) ->
                     wire.setReadIndexReply(
-                                    io.quorate.peer.v1.ReadIndexReply.newBuilder()
-                                            .setTerm(term)
-                                            .setContext(context)
-                                            .setConfirmed(confirmed)
-                                            .setIndex(index))
-                            .build();
+                            io.quorate.peer.v1.ReadIndexReply.newBuilder()
+                                    .setTerm(term)
+                                    .setContext(context)
+                                    .setConfirmed(confirmed)
+                                    .setIndex(index));
             case TimeoutNow(long term) ->
-                    wire.setTimeoutNow(io.quorate.peer.v1.TimeoutNow.newBuilder().setTerm(term))
-                            .build();
+                    wire.setTimeoutNow(io.quorate.peer.v1.TimeoutNow.newBuilder().setTerm(term));
             case Removed(long term) ->
-                    wire.setRemoved(io.quorate.peer.v1.Removed.newBuilder().setTerm(term)).build();
+                    wire.setRemoved(io.quorate.peer.v1.Removed.newBuilder().setTerm(term));
         };
     }
 
@@ -131,10 +124,9 @@ public final class RaftCodec {
         return switch (message.getBodyCase()) {
             case PRE_VOTE -> {
                 var body = message.getPreVote();
+                long term = term(body.getTerm());
                 yield new PreVote(
-                        term(body.getTerm()),
-                        lastLogOfCandidate(
-                                body.getTerm(), body.getLastLogTerm(), body.getLastLogIndex()));
+                        term, lastLog(term, body.getLastLogTerm(), body.getLastLogIndex()));
             }
             case PRE_VOTE_REPLY -> {
                 var body = message.getPreVoteReply();
@@ -142,11 +134,9 @@ public final class RaftCodec {
             }
             case REQUEST_VOTE -> {
                 var body = message.getRequestVote();
-                yield new RequestVote(
-                        term(body.getTerm()),
-                        lastLogOfCandidate(
-                                body.getTerm(), body.getLastLogTerm(), body.getLastLogIndex()),
-                        body.getHandedOver());
+                long term = term(body.getTerm());
+                LogId last = lastLog(term, body.getLastLogTerm(), body.getLastLogIndex());
+                yield new RequestVote(term, last, body.getHandedOver());
             }
             case REQUEST_VOTE_REPLY -> {
                 var body = message.getRequestVoteReply();
@@ -202,13 +192,8 @@ public final class RaftCodec {
             LogEntry wire = body.getEntries(i);
             long term = term(wire.getTerm());
             if (term < lastTerm || term > body.getTerm()) {
-                throw new MalformedMessage(
-                        "an entry of term "
-                                + term
-                                + " after term "
-                                + lastTerm
-                                + " in a message of term "
-                                + body.getTerm());
+                String why = "an entry of term %s after term %s in a message of term %s";
+                throw new MalformedMessage(why.formatted(term, lastTerm, body.getTerm()));
             }
             lastTerm = term;
             entries[i] = WireEntries.decode(new LogId(term, prev.index() + 1 + i), wire);
@@ -228,7 +213,8 @@ public final class RaftCodec {
                 nonNegative("promise_nanos", body.getPromiseNanos()));
     }
 
-    private static LogId lastLogOfCandidate(long term, long lastLogTerm, long lastLogIndex)
+    /** The last entry of a candidate's log, which must be of a term before the candidate's own. */
+    private static LogId lastLog(long term, long lastLogTerm, long lastLogIndex)
             throws MalformedMessage {
         LogId last = logId("last_log", lastLogTerm, lastLogIndex);
         if (last.term() >= term) {

@@ -15,7 +15,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.LocalNodeInfo;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
@@ -48,7 +48,7 @@ final class ReadLevelTest {
     }
 
     private static ReplicaInput.Request asked(RequestContext.Builder context) {
-        var self = new LocalNodeInfo(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft", "");
+        var self = TestNodeInfo.of(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft", "");
         return ReadLevel.of(context.build(), new ResponseHeaders(self)).read(NOBODY);
     }
 

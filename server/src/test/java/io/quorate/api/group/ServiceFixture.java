@@ -12,8 +12,8 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
@@ -36,7 +36,7 @@ public final class ServiceFixture {
     public final WatchHub watches = new WatchHub(state, new Ports(), WatchLimits.defaults());
     public final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     public final ResponseHeaders headers =
-            new ResponseHeaders(new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
+            new ResponseHeaders(TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
     public final KeyspaceResolver names =
             new KeyspaceResolver(
                     turns::post,

@@ -24,8 +24,8 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.snapshot.ByteRateLimiter;
@@ -80,8 +80,7 @@ final class MaintenanceServiceTest {
         shelf = StateDirectories.open(states, states);
         state = new KeyValueMachine(shelf.live());
         for (int i = 0; i < VALUES; i++) put("key-" + i, new byte[MIB - 1_000]);
-        var identity =
-                new LocalNodeInfo(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
+        var identity = TestNodeInfo.of(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
         service =
                 new MaintenanceService(
                         loop.eventLoop(),

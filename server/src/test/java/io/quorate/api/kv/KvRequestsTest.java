@@ -20,6 +20,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
@@ -49,7 +50,7 @@ final class KvRequestsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final long OVER = Long.MIN_VALUE;
     private static final LocalNodeInfo SELF =
-            new LocalNodeInfo(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
+            TestNodeInfo.of(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
 
     private final KvRequests requests =
             new KvRequests(

@@ -19,8 +19,8 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
@@ -64,7 +64,7 @@ final class PipelineStreamTest {
         turns.drive(state);
         var headers =
                 new ResponseHeaders(
-                        new LocalNodeInfo(
+                        TestNodeInfo.of(
                                 7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
         var failures = new GrpcErrors(new PeerDirectory());
         var names =

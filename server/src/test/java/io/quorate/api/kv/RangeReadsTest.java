@@ -25,8 +25,8 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.transport.FakeCall;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeOrder;
@@ -59,7 +59,7 @@ class RangeReadsTest {
                             name -> state.keyspaces().named(name),
                             () -> Directory.EMPTY),
                     new ResponseHeaders(
-                            new LocalNodeInfo(1, new NodeId("n1"), 1, "", "", "", "raft", "")),
+                            TestNodeInfo.of(1, new NodeId("n1"), 1, "", "", "", "raft", "")),
                     Runnable::run,
                     new ResponseBudget(Long.MAX_VALUE, () -> 0, System::nanoTime),
                     new OpenReads());

@@ -15,8 +15,8 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.GroupId;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.transport.FakeCall;
@@ -70,7 +70,7 @@ class RingRangeStreamTest {
                         null);
         var headers =
                 new ResponseHeaders(
-                        new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
+                        TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
         replies = new RingResponses(ring, headers, new GrpcErrors(new PeerDirectory()));
     }
 

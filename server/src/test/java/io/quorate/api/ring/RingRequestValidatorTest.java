@@ -14,7 +14,7 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
-import io.quorate.peer.LocalNodeInfo;
+import io.quorate.peer.TestNodeInfo;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
@@ -56,7 +56,7 @@ final class RingRequestValidatorTest {
                             () -> isRemoved,
                             () -> KeyspaceLimits.NONE),
                     new ResponseHeaders(
-                            new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""),
+                            TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""),
                             RING));
 
     private PutRequest put() {
