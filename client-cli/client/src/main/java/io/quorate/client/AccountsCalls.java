@@ -7,14 +7,19 @@ import io.quorate.client.core.CallKind;
 import io.quorate.v1.AccountsResponse;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Sends the requests that read or change users and roles. Group 1 serves them all. */
 record AccountsCalls(KvClient client) {
 
+    AccountsCalls {
+        client = client.inGroup(Groups.FIRST);
+    }
+
     <Q extends MessageLite, R, T extends CallResult> T read(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return call(CallKind.LINEARIZABLE_READ, method, request, reader);
+        return client.calls.request(CallKind.LINEARIZABLE_READ, method, request, reader).await();
     }
 
     <Q extends MessageLite> AccountsResult change(
@@ -30,17 +35,10 @@ record AccountsCalls(KvClient client) {
             MethodDescriptor<Q, AccountsResponse> method,
             Q request,
             Function<AccountsResponse, T> reader) {
-        if (PlainTextGuard.hasSecret(method) && client.core.exposedEndpoint().isPresent()) {
-            throw KvException.invalid(
-                    client.core.exposedEndpoint().get() + ": " + PlainTextGuard.RULE);
-        }
-        return call(CallKind.WRITE, method, request, reader);
-    }
-
-    private <Q extends MessageLite, R, T extends CallResult> T call(
-            CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        KvClient first = client.inGroup(Groups.FIRST);
-        return client.await(() -> first.request(kind, method, request, reader));
+        Optional<String> exposed = client.core.exposedEndpoint();
+        if (PlainTextGuard.hasSecret(method) && exposed.isPresent())
+            throw KvException.invalid(exposed.get() + ": " + PlainTextGuard.RULE);
+        return client.calls.request(CallKind.WRITE, method, request, reader).await();
     }
 
     static AccountsResult result(AccountsResponse response) {

@@ -22,11 +22,10 @@ public final class Auth {
     public record Status(Header header, boolean enabled, String user, List<String> roles)
             implements CallResult {}
 
-    private final KvClient client;
     private final AccountsCalls calls;
 
     Auth(KvClient client) {
-        this.client = client;
+
         this.calls = new AccountsCalls(client);
     }
 
@@ -40,7 +39,7 @@ public final class Auth {
     public AccountsResult enable(String rootPassword) {
         var request = EnableAuthRequest.newBuilder().setRootPassword(rootPassword).build();
         AccountsResult enabled = calls.change(AuthGrpc.getEnableMethod(), request);
-        client.execute(client.core.authenticator()::forgetToken);
+        calls.client().execute(calls.client().core.authenticator()::forgetToken);
         return enabled;
     }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Keeps the keys of a cache current. It loads them, watches them, and renews their {@link
@@ -17,6 +18,9 @@ import java.util.concurrent.TimeUnit;
 final class CacheFeed {
 
     private static final int RENEWALS_PER_BOUND = 3;
+
+    /** The longest pause after a failed renewal. */
+    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** The first backoff after a failed load. It doubles, because each load reads all keys. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
@@ -82,29 +86,27 @@ final class CacheFeed {
         long number = ++lastRenewal;
         var sent = CachedKeys.now();
         Token before = session.token();
+        Consumer<KeyspaceResult> described =
+                result -> ifLatest(number, () -> described(sent, before, result));
+        long retryNanos = Math.min(period.toNanos(), RETRY_NANOS_MAX);
         CallFutures.then(
-                client.keyspaces().describeOwn(),
-                (described, failure) ->
-                        client.core.execute(
-                                () -> {
-                                    if (number != lastRenewal) return;
-                                    if (failure == null) described(sent, before, described);
-                                    else
-                                        renewAfter(
-                                                Math.min(
-                                                        period.toNanos(),
-                                                        TimeUnit.SECONDS.toNanos(1)));
-                                }));
+                client.keyspaces().describeOwn().start(),
+                described,
+                failure -> ifLatest(number, () -> renewAfter(retryNanos)));
+    }
+
+    /** Runs a step of a renewal on the event loop, unless a later renewal has superseded it. */
+    private void ifLatest(long number, Runnable step) {
+        client.execute(
+                () -> {
+                    if (number == lastRenewal) step.run();
+                });
     }
 
     /** Schedules a renewal, superseding any that is scheduled or in flight. */
     private void renewAfter(long nanos) {
         long number = ++lastRenewal;
-        client.schedule(
-                nanos,
-                () -> {
-                    if (number == lastRenewal) renew();
-                });
+        client.schedule(nanos, () -> ifLatest(number, this::renew));
     }
 
     private void described(CacheLease.Moment sent, Token before, KeyspaceResult described) {

@@ -15,6 +15,7 @@ import io.quorate.v1.RequestContext;
 import io.quorate.v1.UpdateRequest;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -256,13 +257,20 @@ final class CallFactory {
         return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
     }
 
-    /** Creates a request to one given member, about group 1 unless the options name another. */
-    <Q extends MessageLite, R, T extends CallResult> LoopTask askOne(
+    /** Prepares a request to the member at an address, about the options' group or else group 1. */
+    <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> askOne(
+            String address, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        HostPort.parse(address);
+        return new PreparedCall<>(
+                core, completion -> askOne(address, method, request, reader, completion));
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> LoopTask askOne(
             String address,
             MethodDescriptor<Q, R> method,
             Q request,
             Function<R, T> reader,
-            Completion<? super T> completion) {
+            Completion<T> completion) {
         Completion<? super T> counting = counting(method, completion);
         Function<GroupLeg, LoopTask> maker =
                 leg -> {
@@ -281,64 +289,72 @@ final class CallFactory {
                         () -> KvException.invalid("more addresses than " + Routing.ADDRESSES_MAX));
     }
 
-    /**
-     * Creates a unary call.
-     *
-     * @param kind decides to which member it goes, and when the client retries it
-     */
-    <Q extends MessageLite, R, T extends CallResult> LoopTask unary(
+    /** Prepares a unary request that names its keyspace. */
+    <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> request(
+            CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        return request(RoutingMode.GUESSED, kind, method, request, reader);
+    }
+
+    /** Prepares a unary request, which is neither batched nor numbered. */
+    <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> request(
             RoutingMode mode,
             CallKind kind,
             MethodDescriptor<Q, R> method,
             Q request,
-            Function<R, T> reader,
-            Completion<? super T> completion) {
-        Completion<? super T> counting = counting(method, completion);
-        Function<GroupLeg, LoopTask> maker =
-                leg ->
-                        new UnaryCall<>(
-                                leg.group(),
-                                method,
-                                request,
-                                leg.machine(kind),
-                                reader,
-                                leg.ending(counting));
-        return routed(mode, Optional.empty(), maker, counting);
+            Function<R, T> reader) {
+        return new PreparedCall<>(
+                core,
+                completion -> {
+                    Completion<? super T> counting = counting(method, completion);
+                    Function<GroupLeg, LoopTask> maker =
+                            leg ->
+                                    new UnaryCall<>(
+                                            leg.group(),
+                                            method,
+                                            request,
+                                            leg.machine(kind),
+                                            reader,
+                                            leg.ending(counting));
+                    return routed(mode, Optional.empty(), maker, counting);
+                });
     }
 
-    /** Creates a request that is safe to retry and exempt from the limit on outstanding calls. */
-    <Q extends MessageLite, R, T extends CallResult> LoopTask background(
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Function<R, T> reader,
-            Completion<? super T> completion) {
-        var counting = counting(method, completion);
-        Function<GroupLeg, LoopTask> maker =
-                leg ->
-                        new UnaryCall<>(
-                                        leg.group(),
-                                        method,
-                                        request,
-                                        leg.machine(CallKind.WRITE_ONCE),
-                                        reader,
-                                        counting)
-                                .asBackground();
-        return routed(RoutingMode.KNOWN, Optional.empty(), maker, counting);
+    /** Sends a request that is safe to retry and exempt from the limit on outstanding calls. */
+    <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> background(
+            MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        core.execute(core::markUsed);
+        return CallFutures.start(
+                completion -> {
+                    Completion<? super T> counting = counting(method, completion);
+                    Function<GroupLeg, LoopTask> maker =
+                            leg ->
+                                    new UnaryCall<>(
+                                                    leg.group(),
+                                                    method,
+                                                    request,
+                                                    leg.machine(CallKind.WRITE_ONCE),
+                                                    reader,
+                                                    counting)
+                                            .asBackground();
+                    return routed(RoutingMode.KNOWN, Optional.empty(), maker, counting);
+                });
     }
 
     /**
-     * Finds the number of the keyspace's group. If registrations are given, also registers the
-     * client with that group for exactly-once writes.
+     * Prepares to find the number of the keyspace's group. If registrations are given, the call
+     * also registers the client with that group for exactly-once writes.
      */
-    LoopTask reach(
-            RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> reached) {
-        return new RoutedCall<>(
+    PreparedCall<Integer> reach(RoutingMode mode, Optional<GroupRegistrations> with) {
+        return new PreparedCall<>(
                 core,
-                options,
-                mode,
-                with,
-                leg -> new Reached(leg.group(), reached),
-                reached::failed);
+                reached ->
+                        new RoutedCall<>(
+                                core,
+                                options,
+                                mode,
+                                with,
+                                leg -> new Reached(leg.group(), reached),
+                                reached::failed));
     }
 
     private record Reached(GroupContext group, Completion<Integer> caller) implements LoopTask {

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Waits for results of an event loop. */
+/** Connects calls to futures, and waits for futures that the event loop completes. */
 final class CallFutures {
 
     private CallFutures() {}
@@ -65,6 +65,17 @@ final class CallFutures {
         var unused = future.whenComplete(next);
     }
 
+    /** Calls one of two functions when a future has ended. */
+    static <T> void then(
+            CompletableFuture<T> future, Consumer<T> succeeded, Consumer<Throwable> failed) {
+        then(
+                future,
+                (result, failure) -> {
+                    if (failure == null) succeeded.accept(result);
+                    else failed.accept(failure);
+                });
+    }
+
     /**
      * Converts the result of a future into something that must be released if nobody takes it.
      *
@@ -73,23 +84,19 @@ final class CallFutures {
     static <S, T> CompletableFuture<T> converted(
             CompletableFuture<S> source, Function<S, T> convert, Consumer<T> unwanted) {
         var future = new CompletableFuture<T>();
-        then(
-                source,
-                (result, failure) -> {
-                    if (failure != null) {
-                        future.completeExceptionally(failure);
-                        return;
-                    }
+        Consumer<S> succeeded =
+                result -> {
                     T value = convert.apply(result);
                     if (!future.complete(value)) unwanted.accept(value);
-                });
+                };
+        then(source, succeeded, future::completeExceptionally);
         return future;
     }
 
     /**
      * Makes and begins a call that completes a future. If the request is invalid, the future fails.
      */
-    static <T> CallFuture<T> start(Function<CallFuture<T>, LoopTask> call) {
+    static <T> CallFuture<T> start(Function<Completion<T>, LoopTask> call) {
         var future = new CallFuture<T>();
         try {
             future.begin(call.apply(future));

@@ -194,6 +194,13 @@ final class ClientContext {
         return loop.inEventLoop();
     }
 
+    void checkNotOnLoop() {
+        if (isOnLoop()) {
+            throw new IllegalStateException(
+                    "a blocking call on the client's event loop would wait for itself");
+        }
+    }
+
     boolean isClosed() {
         return closed;
     }

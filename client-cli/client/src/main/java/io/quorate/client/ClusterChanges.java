@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Changes the members and the leader of a cluster. Requests go to the leader, as writes do. The
@@ -150,7 +149,8 @@ public final class ClusterChanges {
      */
     public CompletableFuture<TransferResult> transferLeadership(String to) {
         var request = TransferLeadershipRequest.newBuilder().setTo(to).build();
-        return ask(ClusterGrpc.getTransferLeadershipMethod(), request, Wire::transfer);
+        var method = ClusterGrpc.getTransferLeadershipMethod();
+        return client.calls.request(CallKind.WRITE, method, request, Wire::transfer).async();
     }
 
     private static NewMember member(String id, String address) {
@@ -159,11 +159,6 @@ public final class ClusterChanges {
 
     private <Q extends MessageLite> CompletableFuture<ChangeResult> change(
             MethodDescriptor<Q, ChangeResponse> method, Q request) {
-        return ask(method, request, Wire::change);
-    }
-
-    private <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> ask(
-            MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return client.userFuture(client.request(CallKind.WRITE, method, request, reader));
+        return client.calls.request(CallKind.WRITE, method, request, Wire::change).async();
     }
 }

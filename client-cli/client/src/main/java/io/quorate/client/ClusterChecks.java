@@ -6,6 +6,7 @@ import io.quorate.v1.CheckResponse;
 import io.quorate.v1.CheckStopRequest;
 import io.quorate.v1.ClusterGrpc;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +20,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ClusterChecks {
 
-    private final KvClient client;
+    private final CallFactory calls;
 
     ClusterChecks(KvClient client) {
-        this.client = client.inGroup(Groups.FIRST);
+        this.calls = client.inGroup(Groups.FIRST).calls;
     }
 
     /**
@@ -32,8 +33,8 @@ public final class ClusterChecks {
     public CompletableFuture<CheckResult> stop(Collection<String> ids) {
         var request = CheckStopRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
         var method = ClusterGrpc.getCheckStopMethod();
-        return client.userFuture(
-                client.request(CallKind.SLOW_LOCAL_READ, method, request, ClusterChecks::result));
+        return calls.request(CallKind.SLOW_LOCAL_READ, method, request, ClusterChecks::result)
+                .async();
     }
 
     /** Checks {@link ClusterChanges#addVoters}. */
@@ -67,21 +68,15 @@ public final class ClusterChecks {
 
     private CompletableFuture<CheckResult> check(CheckChangeRequest.Builder request) {
         var method = ClusterGrpc.getCheckChangeMethod();
-        return client.userFuture(
-                client.request(CallKind.WAIT, method, request.build(), ClusterChecks::result));
+        return calls.request(CallKind.WAIT, method, request.build(), ClusterChecks::result).async();
     }
 
     private static CheckResult result(CheckResponse response) {
-        return new CheckResult(
-                Wire.header(response.getHeader()),
-                response.getImpactsList().stream()
-                        .map(
-                                one ->
-                                        new CheckResult.Impact(
-                                                one.getGroup(),
-                                                one.getKeyspace(),
-                                                one.getSafe(),
-                                                one.getReason()))
-                        .toList());
+        List<CheckResult.Impact> impacts = new ArrayList<>();
+        for (var one : response.getImpactsList())
+            impacts.add(
+                    new CheckResult.Impact(
+                            one.getGroup(), one.getKeyspace(), one.getSafe(), one.getReason()));
+        return new CheckResult(Wire.header(response.getHeader()), List.copyOf(impacts));
     }
 }

@@ -95,7 +95,7 @@ public final class CoalescingWatch implements AutoCloseable {
 
     /** Starts reading all keys, linearizably, so that the state includes every delivered change. */
     private void beginState() {
-        var latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
+        var latest = client.linearizable();
         hasPage = false;
         goOnWith(new Source.State(latest.pages(range(query.keys()))));
     }

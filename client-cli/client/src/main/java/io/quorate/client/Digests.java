@@ -25,18 +25,18 @@ public final class Digests {
      * @throws KvException if no member answers in time
      */
     public DigestComparison compare() {
-        return client.await(this::compared);
+        return compared().await();
     }
 
     /** As {@link #compare}, without waiting for it. */
     public CompletableFuture<DigestComparison> compareAsync() {
-        return client.userFuture(compared());
+        return compared().async();
     }
 
-    private CompletableFuture<DigestComparison> compared() {
+    private PreparedCall<DigestComparison> compared() {
         var method = DigestsGrpc.getCompareMethod();
         var request = CompareDigestsRequest.getDefaultInstance();
-        return client.request(
+        return client.calls.request(
                 RoutingMode.KNOWN, CallKind.SLOW_LOCAL_READ, method, request, Digests::comparison);
     }
 

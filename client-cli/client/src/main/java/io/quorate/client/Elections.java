@@ -69,27 +69,22 @@ public final class Elections {
 
     /** Reads the current leader. */
     public LeaderResult leader(Bytes name) {
-        return client.await(() -> current(name));
+        return current(name).await();
     }
 
     /** Reads the current leader. */
     public CompletableFuture<LeaderResult> leaderAsync(Bytes name) {
-        return client.userFuture(current(name));
+        return current(name).async();
     }
 
-    /** Reads the current leader, for internal use: the future completes on the event loop. */
-    CompletableFuture<LeaderResult> current(Bytes name) {
+    /** Prepares a read of the current leader. */
+    PreparedCall<LeaderResult> current(Bytes name) {
         String keyspace = client.options().keyspace();
-        var request =
-                LeaderRequest.newBuilder()
-                        .setContext(client.options().place())
-                        .setName(name.byteString())
-                        .build();
-        var method = ElectionsGrpc.getLeaderMethod();
-        return client.request(
+        var request = LeaderRequest.newBuilder().setContext(client.options().place());
+        return client.calls.request(
                 CallKind.LINEARIZABLE_READ,
-                method,
-                request,
+                ElectionsGrpc.getLeaderMethod(),
+                request.setName(name.byteString()).build(),
                 response -> Wire.leader(response, keyspace));
     }
 
@@ -98,7 +93,7 @@ public final class Elections {
      * It may skip intermediate changes, but never the latest.
      */
     public Observation observe(Bytes name, ElectionListener listener) {
-        var observation = new Observation(client, this, name, listener);
+        var observation = new Observation(client, name, listener);
         observation.begin();
         return observation;
     }

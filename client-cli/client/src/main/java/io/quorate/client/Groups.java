@@ -34,7 +34,7 @@ public final class Groups {
     public int of(String keyspace) {
         Duration timeout = Duration.ofNanos(client.options().timeoutNanos());
         var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
-        return client.with(options).reach(RoutingMode.EXISTING, Optional.empty());
+        return client.with(options).calls.reach(RoutingMode.EXISTING, Optional.empty()).await();
     }
 
     /**
@@ -45,8 +45,7 @@ public final class Groups {
     public GroupList list() {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();
-        return client.await(
-                () -> client.request(CallKind.LOCAL_READ, method, request, Groups::all));
+        return client.calls.request(CallKind.LOCAL_READ, method, request, Groups::all).await();
     }
 
     /**
@@ -57,7 +56,7 @@ public final class Groups {
     public CompletableFuture<GroupList> listAsync(String address) {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();
-        return client.userFuture(client.requestFromMember(address, method, request, Groups::all));
+        return client.calls.askOne(address, method, request, Groups::all).async();
     }
 
     private static GroupList all(ListGroupsResponse response) {

@@ -58,7 +58,7 @@ public final class HeldLease implements AutoCloseable {
      */
     @Override
     public void close() {
-        client.checkNotOnLoop();
+        client.core.checkNotOnLoop();
         if (client.isClosed()) return; // and has released it
         try {
             lease.release().get();

@@ -29,12 +29,12 @@ public final class History {
      *     FUTURE_REVISION} if the revision does not exist yet
      */
     public CompactResult compact(long revision) {
-        return client.await(() -> compacted(revision));
+        return compacted(revision).await();
     }
 
     /** As {@link #compact}. */
     public CompletableFuture<CompactResult> compactAsync(long revision) {
-        return client.userFuture(compacted(revision));
+        return compacted(revision).async();
     }
 
     /**
@@ -50,28 +50,18 @@ public final class History {
      */
     public long skipTo(long revision) {
         var request = SkipRevisionsRequest.newBuilder().setRevision(revision).build();
-        return client.await(
-                        () ->
-                                client.request(
-                                        RoutingMode.CONFIRMED,
-                                        CallKind.WRITE,
-                                        HistoryGrpc.getSkipRevisionsMethod(),
-                                        request,
-                                        response -> Reply.of(response.getHeader(), response)))
+        var method = HistoryGrpc.getSkipRevisionsMethod();
+        return client.calls
+                .request(RoutingMode.CONFIRMED, CallKind.WRITE, method, request, Wire::skipped)
+                .await()
                 .header()
                 .revision();
     }
 
-    private CompletableFuture<CompactResult> compacted(long revision) {
+    private PreparedCall<CompactResult> compacted(long revision) {
         var request = CompactRequest.newBuilder().setRevision(revision).build();
-        return client.request(
-                RoutingMode.CONFIRMED,
-                CallKind.WRITE,
-                HistoryGrpc.getCompactMethod(),
-                request,
-                response ->
-                        new CompactResult(
-                                Wire.header(response.getHeader()),
-                                response.getCompactedRevision()));
+        var method = HistoryGrpc.getCompactMethod();
+        return client.calls.request(
+                RoutingMode.CONFIRMED, CallKind.WRITE, method, request, Wire::compacted);
     }
 }

@@ -25,7 +25,6 @@ import io.quorate.v1.Replication;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -37,8 +36,12 @@ public final class Keyspaces {
 
     private final KvClient client;
 
+    /** Makes calls to group 1, which holds the directory of all keyspaces. */
+    private final CallFactory directory;
+
     Keyspaces(KvClient client) {
         this.client = client;
+        this.directory = client.inGroup(Groups.FIRST).calls;
     }
 
     /** Creates a keyspace. Fails with {@code KEYSPACE_EXISTS} if the name is taken. */
@@ -100,16 +103,14 @@ public final class Keyspaces {
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
         // An older server ignores the data type, so undo the creation if the type is wrong.
-        if (made.keyspace()
-                .ring()
-                .filter(ring -> ring.conflict() != settings.conflict())
-                .isPresent()) {
+        Optional<Ring> ring = made.keyspace().ring();
+        if (ring.isPresent() && ring.get().conflict() != settings.conflict()) {
             delete(name);
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "this cluster's release has no counters or sets");
         }
         // An older leader also ignores the replicas.
-        List<String> placed = made.keyspace().ring().map(Ring::replicas).orElse(replicas);
+        List<String> placed = ring.map(Ring::replicas).orElse(replicas);
         if (!replicas.isEmpty() && !Set.copyOf(placed).equals(Set.copyOf(replicas))) {
             delete(name);
             throw KvException.notDone(
@@ -123,10 +124,8 @@ public final class Keyspaces {
         String name = made.keyspace().name();
         int group = made.keyspace().group();
         try {
-            client.withTimeoutNanos(deadline - System.nanoTime())
-                    .inGroup(group)
-                    .keyspaces()
-                    .describe(name);
+            KvClient timed = client.withTimeoutNanos(deadline - System.nanoTime());
+            timed.inGroup(group).keyspaces().describe(name);
             return made;
         } catch (KvException why) {
             String facts =
@@ -134,33 +133,24 @@ public final class Keyspaces {
                             + group
                             + " does not answer yet: "
                             + why.facts();
+            var receipt = Optional.of(made.header().place());
             throw KvException.of(
-                    new Failure(
-                            Outcome.DONE,
-                            why.reason(),
-                            facts,
-                            why.leader(),
-                            Optional.of(made.header().place())));
+                    new Failure(Outcome.DONE, why.reason(), facts, why.leader(), receipt));
         }
     }
 
     private static CreateKeyspaceRequest creation(String name, KeyspaceLimits limits) {
-        return CreateKeyspaceRequest.newBuilder()
-                .setName(name)
-                .setLimits(
-                        io.quorate.v1.KeyspaceLimits.newBuilder()
-                                .setKeysMax(limits.keysMax().orElse(0))
-                                .setBytesMax(limits.bytesMax().orElse(0))
-                                .setValueBytesMax(limits.valueBytesMax().orElse(0)))
-                .build();
+        var request = CreateKeyspaceRequest.newBuilder().setName(name);
+        request.getLimitsBuilder()
+                .setKeysMax(limits.keysMax().orElse(0))
+                .setBytesMax(limits.bytesMax().orElse(0))
+                .setValueBytesMax(limits.valueBytesMax().orElse(0));
+        return request.build();
     }
 
     private <Q extends MessageLite> KeyspaceResult created(
             MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
-        KvClient first = client.inGroup(Groups.FIRST);
-        KeyspaceResult made =
-                client.await(
-                        () -> first.request(CallKind.WRITE, method, request, Keyspaces::result));
+        var made = directory.request(CallKind.WRITE, method, request, Keyspaces::result).await();
         Keyspace keyspace = made.keyspace();
         var route =
                 KeyspaceRoute.newBuilder()
@@ -176,28 +166,26 @@ public final class Keyspaces {
     public KeyspaceList list() {
         var method = KeyspacesGrpc.getListMethod();
         var request = ListKeyspacesRequest.getDefaultInstance();
-        KvClient first = client.inGroup(Groups.FIRST);
-        return client.await(
-                () -> first.request(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::all));
+        return directory
+                .request(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::all)
+                .await();
     }
 
     /** Describes one keyspace: its limits, and how much it holds. */
     public KeyspaceResult describe(String name) {
-        return client.await(() -> described(RoutingMode.BY_DIRECTORY, name));
+        return described(RoutingMode.BY_DIRECTORY, name).await();
     }
 
-    /**
-     * Describes the client's own keyspace, without a call to group 1: the future completes on the
-     * event loop.
-     */
-    CompletableFuture<KeyspaceResult> describeOwn() {
+    /** Prepares to describe the client's own keyspace, at its cached group if there is one. */
+    PreparedCall<KeyspaceResult> describeOwn() {
         return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));
     }
 
-    private CompletableFuture<KeyspaceResult> described(RoutingMode mode, String name) {
+    private PreparedCall<KeyspaceResult> described(RoutingMode mode, String name) {
         var request = DescribeKeyspaceRequest.newBuilder().setName(name).build();
-        return ask(
-                mode, name, CallKind.LINEARIZABLE_READ, KeyspacesGrpc.getDescribeMethod(), request);
+        var method = KeyspacesGrpc.getDescribeMethod();
+        CallFactory calls = client.keyspace(name).calls;
+        return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request, Keyspaces::result);
     }
 
     /** Changes the limits of a keyspace. An empty limit stays as it is. */
@@ -219,8 +207,7 @@ public final class Keyspaces {
         limits.keysMax().ifPresent(request::setKeysMax);
         limits.bytesMax().ifPresent(request::setBytesMax);
         limits.valueBytesMax().ifPresent(request::setValueBytesMax);
-        var method = KeyspacesGrpc.getAlterMethod();
-        return about(name, CallKind.WRITE, method, request.build());
+        return change(name, KeyspacesGrpc.getAlterMethod(), request.build());
     }
 
     /**
@@ -228,9 +215,9 @@ public final class Keyspaces {
      * group of its own, that is deleted too.
      */
     public KeyspaceResult delete(String name) {
-        var method = KeyspacesGrpc.getDeleteMethod();
+
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
-        KeyspaceResult deleted = about(name, CallKind.WRITE, method, request);
+        KeyspaceResult deleted = change(name, KeyspacesGrpc.getDeleteMethod(), request);
         client.execute(() -> client.core.routes().deleted(name));
         return deleted;
     }
@@ -243,17 +230,17 @@ public final class Keyspaces {
         long end =
                 System.nanoTime() + client.options().timeoutNanos() - TimeUnit.SECONDS.toNanos(1);
         var request = RepairKeyspaceRequest.newBuilder().setName(name).build();
+        PreparedCall<RepairResult> repair =
+                client.keyspace(name)
+                        .calls
+                        .request(
+                                RoutingMode.BY_DIRECTORY,
+                                CallKind.LINEARIZABLE_READ,
+                                KeyspacesGrpc.getRepairMethod(),
+                                request,
+                                QuorumWire::repaired);
         while (true) {
-            RepairResult result =
-                    client.await(
-                            () ->
-                                    client.keyspace(name)
-                                            .request(
-                                                    RoutingMode.BY_DIRECTORY,
-                                                    CallKind.LINEARIZABLE_READ,
-                                                    KeyspacesGrpc.getRepairMethod(),
-                                                    request,
-                                                    QuorumWire::repaired));
+            RepairResult result = repair.await();
             if (result.agree() || System.nanoTime() - end >= 0) return result;
         }
     }
@@ -274,9 +261,7 @@ public final class Keyspaces {
 
     private RecoveryResult recover(CallKind kind, RecoverKeyspaceRequest.Builder request) {
         var method = KeyspacesGrpc.getRecoverMethod();
-        KvClient first = client.inGroup(Groups.FIRST);
-        return client.await(
-                () -> first.request(kind, method, request.build(), Keyspaces::recovery));
+        return directory.request(kind, method, request.build(), Keyspaces::recovery).await();
     }
 
     private static RecoveryResult recovery(RecoverKeyspaceResponse response) {
@@ -287,18 +272,17 @@ public final class Keyspaces {
                 List.copyOf(response.getAwaitedList()));
     }
 
-    private <Q extends MessageLite> KeyspaceResult about(
-            String name, CallKind kind, MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
-        return client.await(() -> ask(RoutingMode.BY_DIRECTORY, name, kind, method, request));
-    }
-
-    private <Q extends MessageLite> CompletableFuture<KeyspaceResult> ask(
-            RoutingMode mode,
-            String name,
-            CallKind kind,
-            MethodDescriptor<Q, KeyspaceResponse> method,
-            Q request) {
-        return client.keyspace(name).request(mode, kind, method, request, Keyspaces::result);
+    private <Q extends MessageLite> KeyspaceResult change(
+            String name, MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
+        return client.keyspace(name)
+                .calls
+                .request(
+                        RoutingMode.BY_DIRECTORY,
+                        CallKind.WRITE,
+                        method,
+                        request,
+                        Keyspaces::result)
+                .await();
     }
 
     private static KeyspaceResult result(KeyspaceResponse response) {

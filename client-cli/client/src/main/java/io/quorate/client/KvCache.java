@@ -70,8 +70,8 @@ public final class KvCache implements AutoCloseable {
         if (bytesMax < 1) throw KvException.invalid("a cache has at least 1 byte, not " + bytesMax);
         if (prefix.size() > Limits.KEY_BYTES_MAX)
             throw KvException.invalid("a prefix has at most " + Limits.KEY_BYTES_MAX + " bytes");
-        KvClient latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
-        if (latest.await(latest.keyspaces()::describeOwn).keyspace().ring().isPresent())
+        KvClient latest = client.linearizable();
+        if (latest.keyspaces().describeOwn().await().keyspace().ring().isPresent())
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "a quorum keyspace has no watches, and so no cache");
         var keys = new CachedKeys(staleness);
@@ -200,9 +200,8 @@ public final class KvCache implements AutoCloseable {
                 (result instanceof GetResult found && found.kv().isEmpty())
                         || (result instanceof RangeResult range && range.kvs().isEmpty());
         if (!isEmpty || result.header().group() != Groups.FIRST) return false;
-        KvClient client = shared.client();
-        return client.await(client.keyspaces()::describeOwn).keyspace().createdRevision()
-                > result.header().revision();
+        Keyspace current = shared.client().keyspaces().describeOwn().await().keyspace();
+        return current.createdRevision() > result.header().revision();
     }
 
     /** The cache's statistics, summed over all sessions that use it. */

@@ -1,10 +1,6 @@
 package io.quorate.client;
 
-import com.google.protobuf.MessageLite;
-
 import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
-import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.LoopTask;
@@ -176,11 +172,6 @@ public final class KvClient implements Kv, AutoCloseable {
         return async(future -> calls.get(key, future));
     }
 
-    /** Reads one key, for internal use: the future completes on the event loop. */
-    CompletableFuture<GetResult> found(Bytes key) {
-        return CallFutures.start(future -> calls.get(key, future));
-    }
-
     /** Reads one key. */
     public void get(Bytes key, Completion<? super GetResult> completion) {
         begin(completion, guarded -> calls.get(key, guarded));
@@ -243,8 +234,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     @Override
     public <T> T transact(Function<Transaction, T> body) {
-        return Transaction.run(
-                with(options.withConsistency(Consistency.LINEARIZABLE))::keyspace, options, body);
+        return Transaction.run(linearizable()::keyspace, options, body);
     }
 
     /** Runs a transaction. */
@@ -264,7 +254,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     @Override
     public RangePages pages(RangeQuery query) {
-        checkNotOnLoop();
+        core.checkNotOnLoop();
         return calls.pages(query, page -> {});
     }
 
@@ -299,7 +289,7 @@ public final class KvClient implements Kv, AutoCloseable {
     public KvClient exactlyOnce() {
         var enrolled = Optional.of(new GroupRegistrations());
         try {
-            reach(RoutingMode.KNOWN, enrolled);
+            calls.reach(RoutingMode.KNOWN, enrolled).await();
         } catch (KvException why) {
             // Tolerate a missing keyspace: it may be created later, and the first write registers.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
@@ -322,7 +312,7 @@ public final class KvClient implements Kv, AutoCloseable {
      * begun, or has failed to begin within the timeout. Close the watch after use.
      */
     public Watch watch(WatchQuery query) {
-        checkNotOnLoop();
+        core.checkNotOnLoop();
         var watch = new Watch();
         watch.begin(WatchCall.of(core, options, query, watch.sink()));
         if (query.fromRevision() == 0) watch.awaitBegin();
@@ -344,13 +334,6 @@ public final class KvClient implements Kv, AutoCloseable {
         var watch = new Watch();
         watch.begin(WatchCall.after(read, core, options, query, watch.sink()));
         return watch;
-    }
-
-    /** Starts a watch for internal use, whose sink runs on the event loop. */
-    RoutedCall<WatchCall> watch(WatchQuery query, WatchCall.Sink sink) {
-        var call = WatchCall.of(core, options, query, sink);
-        call.begin();
-        return call;
     }
 
     /**
@@ -408,9 +391,8 @@ public final class KvClient implements Kv, AutoCloseable {
     public CompletableFuture<MemberStatus> statusAsync(String address) {
         var method = ClusterGrpc.getStatusMethod();
         var request = StatusRequest.getDefaultInstance();
-        return userFuture(
-                requestFromMember(
-                        address, method, request, status -> Wire.status(address, status)));
+        return calls.askOne(address, method, request, status -> Wire.status(address, status))
+                .async();
     }
 
     /**
@@ -511,6 +493,11 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Elections(this, Locks.TTL_DEFAULT);
     }
 
+    /** A view of this client whose reads are linearizable. */
+    KvClient linearizable() {
+        return with(options.withConsistency(Consistency.LINEARIZABLE));
+    }
+
     /** A view of this client with another timeout, clamped to the allowed range. */
     KvClient withTimeoutNanos(long nanos) {
         long atLeast = Math.max(RequestOptions.TIMEOUT_MIN.toNanos(), nanos);
@@ -553,53 +540,9 @@ public final class KvClient implements Kv, AutoCloseable {
         core.close();
     }
 
-    /** Sends a unary request that names its keyspace, unbatched and without a sequence number. */
-    <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> request(
-            CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return request(RoutingMode.GUESSED, kind, method, request, reader);
-    }
-
-    /** Sends a unary request with the given routing mode. */
-    <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> request(
-            RoutingMode mode,
-            CallKind kind,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Function<R, T> reader) {
-        return CallFutures.start(
-                future -> calls.unary(mode, kind, method, request, reader, future));
-    }
-
-    /** Sends one request to the member at an address. */
-    <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> requestFromMember(
-            String address, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        HostPort.parse(address);
-        return CallFutures.start(future -> calls.askOne(address, method, request, reader, future));
-    }
-
-    /**
-     * Returns the number of the keyspace's group. If {@code with} is present, also registers there
-     * for exactly-once writes.
-     */
-    int reach(RoutingMode mode, Optional<GroupRegistrations> with) {
-        return this.<Integer>await(future -> calls.reach(mode, with, future));
-    }
-
-    /** Sends a request that is safe to retry and exempt from the limit on outstanding calls. */
-    <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> background(
-            MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        core.execute(core::markUsed);
-        return CallFutures.start(end -> calls.background(method, request, reader, end));
-    }
-
     /** Wraps an event loop's future in one whose stages run on the callback executor. */
     <T> CompletableFuture<T> userFuture(CompletableFuture<T> future) {
         return UserFuture.of(core, future);
-    }
-
-    /** Wraps a future for the user. A failure gets the stack trace of {@code caller}. */
-    <T> CompletableFuture<T> userFuture(CompletableFuture<T> future, Throwable caller) {
-        return UserFuture.of(core, future, caller);
     }
 
     /** Wraps a future for the user. If the user cancels it, {@code unwanted} gets the result. */
@@ -607,7 +550,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return UserFuture.of(core, future, unwanted);
     }
 
-    private <T> CompletableFuture<T> async(Function<CallFutures.CallFuture<T>, LoopTask> call) {
+    private <T> CompletableFuture<T> async(Function<Completion<T>, LoopTask> call) {
         return userFuture(CallFutures.start(call));
     }
 
@@ -621,26 +564,14 @@ public final class KvClient implements Kv, AutoCloseable {
         }
     }
 
-    private <T> T await(Function<CallFutures.CallFuture<T>, LoopTask> call) {
+    private <T> T await(Function<Completion<T>, LoopTask> call) {
         return await(() -> CallFutures.start(call));
     }
 
     /** Makes a call and waits for its result. Throws instead if called on the event loop. */
     <T> T await(Supplier<CompletableFuture<T>> call) {
-        checkNotOnLoop();
+        core.checkNotOnLoop();
         return CallFutures.result(call.get());
-    }
-
-    void checkNotOnLoop() {
-        if (core.isOnLoop()) {
-            throw new IllegalStateException(
-                    "a blocking call on the client's event loop would wait for itself");
-        }
-    }
-
-    /** Creates a dispatcher that calls a user's listener on the callback executor. */
-    ListenerDispatcher dispatcher(Consumer<KvException> ended, Runnable stop) {
-        return new ListenerDispatcher(core.callbacks(), ended, stop);
     }
 
     /** Runs a task on the client's event loop, later; never if it is closed by then. */

@@ -46,22 +46,21 @@ public final class Leadership implements AutoCloseable {
      *     client may lead
      */
     public PutResult proclaim(Bytes value) {
-        return client.await(() -> proclaimed(value));
+        return proclaimed(value).await();
     }
 
     /** Publishes another value. */
     public CompletableFuture<PutResult> proclaimAsync(Bytes value) {
-        return client.userFuture(proclaimed(value));
+        return proclaimed(value).async();
     }
 
-    private CompletableFuture<PutResult> proclaimed(Bytes value) {
+    private PreparedCall<PutResult> proclaimed(Bytes value) {
         var request =
                 ProclaimRequest.newBuilder()
                         .setFence(fence().message())
-                        .setValue(value.byteString())
-                        .build();
+                        .setValue(value.byteString());
         var method = ElectionsGrpc.getProclaimMethod();
-        return client.request(CallKind.WRITE, method, request, Wire::proclaimed);
+        return client.calls.request(CallKind.WRITE, method, request.build(), Wire::proclaimed);
     }
 
     /** Resigns. If that fails, the leadership ends with its lease. */

@@ -4,7 +4,6 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.Log;
 import io.quorate.client.internal.call.SuspendAwareClock;
-import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.RevokeLeaseRequest;
@@ -67,30 +66,20 @@ final class LeaseKeepAlive {
 
     private static CompletableFuture<LeaseKeepAlive> granted(
             KvClient client, Duration ttl, RandomGenerator random, int draws) {
-        return granted(client, random.nextLong(1, Limits.OWN_LEASE_MIN), ttl)
+        long id = random.nextLong(1, Limits.OWN_LEASE_MIN);
+        long sentNanos = SuspendAwareClock.TIME.nanos();
+        return client.leases()
+                .granted(id, ttl, CallKind.WRITE_ONCE)
+                .start()
+                .thenApply(granted -> client.inGroup(granted.header().group()))
+                .thenCompose(there -> new LeaseKeepAlive(there, id, ttl).begun(sentNanos))
                 .exceptionallyCompose(
                         failure -> {
                             KvException why = reason(failure);
-                            boolean isTaken = why.reason() == Reason.LEASE_EXISTS && draws > 1;
-                            return isTaken
+                            return why.reason() == Reason.LEASE_EXISTS && draws > 1
                                     ? granted(client, ttl, random, draws - 1)
                                     : CompletableFuture.failedFuture(why);
                         });
-    }
-
-    private static CompletableFuture<LeaseKeepAlive> granted(
-            KvClient client, long id, Duration ttl) {
-        long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
-        var request = GrantLeaseRequest.newBuilder().setLease(id).setTtlMs(ttlMs).build();
-        long sentNanos = SuspendAwareClock.TIME.nanos();
-        return client.request(
-                        RoutingMode.KNOWN,
-                        CallKind.WRITE_ONCE,
-                        LeasesGrpc.getGrantMethod(),
-                        request,
-                        Wire::lease)
-                .thenApply(granted -> client.inGroup(granted.header().group()))
-                .thenCompose(there -> new LeaseKeepAlive(there, id, ttl).begun(sentNanos));
     }
 
     /** Starts the keep-alive. If the grant was slow and little time may be left, renews first. */
@@ -110,7 +99,7 @@ final class LeaseKeepAlive {
 
     private CompletableFuture<LeaseResult> renewed(KvClient timed) {
         var request = KeepLeaseRequest.newBuilder().setLease(id).build();
-        return timed.background(LeasesGrpc.getKeepOnceMethod(), request, Wire::lease);
+        return timed.calls.background(LeasesGrpc.getKeepOnceMethod(), request, Wire::lease);
     }
 
     private static KvException reason(Throwable failure) {
@@ -160,15 +149,12 @@ final class LeaseKeepAlive {
         }
         CallFutures.then(
                 renewed(client.withTimeoutNanos(Math.min(left, ttlNanos / RENEWALS_PER_TTL))),
-                (kept, failure) -> {
-                    if (failure == null) renewedAt(sentNanos);
-                    else renewalFailed(reason(failure));
-                });
+                kept -> renewedAt(sentNanos),
+                failure -> renewalFailed(reason(failure)));
     }
 
     private void renewalFailed(KvException why) {
-        boolean isOver = isGone(why) || client.isClosed();
-        if (isOver) {
+        if (isGone(why) || client.isClosed()) {
             lose(why.getMessage());
             return;
         }
@@ -210,14 +196,13 @@ final class LeaseKeepAlive {
     CompletableFuture<Void> release() {
         isReleased = true;
         var request = RevokeLeaseRequest.newBuilder().setLease(id).build();
-        return client.background(LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
+        return client.calls
+                .background(LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
                 .handle(
                         (revoked, failure) -> {
                             client.heldLeases().remove(this);
-                            if (failure == null) return null;
-                            KvException why = reason(failure);
-                            if (isGone(why)) return null;
-                            throw new CompletionException(why);
+                            if (failure == null || isGone(reason(failure))) return null;
+                            throw new CompletionException(reason(failure));
                         });
     }
 }

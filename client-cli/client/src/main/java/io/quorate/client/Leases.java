@@ -1,5 +1,8 @@
 package io.quorate.client;
 
+import com.google.protobuf.MessageLite;
+
+import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
@@ -11,6 +14,7 @@ import io.quorate.v1.TimeToLiveRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Manages the leases in the group of the client's keyspace. When a lease ends, the cluster removes
@@ -41,13 +45,13 @@ public final class Leases {
      * @param ttl how long it lasts unless it is renewed: 1 second to 285 years
      */
     public LeaseResult grant(long lease, Duration ttl) {
+        return granted(lease, ttl, CallKind.WRITE).await();
+    }
+
+    PreparedCall<LeaseResult> granted(long lease, Duration ttl, CallKind kind) {
         long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
         var request = GrantLeaseRequest.newBuilder().setLease(lease).setTtlMs(ttlMs).build();
-        var method = LeasesGrpc.getGrantMethod();
-        return client.await(
-                () ->
-                        client.request(
-                                RoutingMode.KNOWN, CallKind.WRITE, method, request, Wire::lease));
+        return call(kind, LeasesGrpc.getGrantMethod(), request, Wire::lease);
     }
 
     /**
@@ -78,55 +82,42 @@ public final class Leases {
 
     /** Renews a lease for its whole time to live. */
     public LeaseResult keep(long lease) {
-        return client.await(() -> kept(lease));
+        return kept(lease).await();
     }
 
     /** Renews a lease for its whole time to live. */
     public CompletableFuture<LeaseResult> keepAsync(long lease) {
-        return client.userFuture(kept(lease));
+        return kept(lease).async();
     }
 
-    private CompletableFuture<LeaseResult> kept(long lease) {
-        var method = LeasesGrpc.getKeepOnceMethod();
+    private PreparedCall<LeaseResult> kept(long lease) {
         var request = KeepLeaseRequest.newBuilder().setLease(lease).build();
-        return client.request(RoutingMode.KNOWN, CallKind.WRITE_ONCE, method, request, Wire::lease);
+        return call(CallKind.WRITE_ONCE, LeasesGrpc.getKeepOnceMethod(), request, Wire::lease);
     }
 
     /** Reads how long a lease still lasts. */
     public LeaseResult timeToLive(long lease) {
         var request = TimeToLiveRequest.newBuilder().setLease(lease).build();
         var method = LeasesGrpc.getTimeToLiveMethod();
-        return client.await(
-                () ->
-                        client.request(
-                                RoutingMode.KNOWN,
-                                CallKind.WRITE_ONCE,
-                                method,
-                                request,
-                                Wire::lease));
+        return call(CallKind.WRITE_ONCE, method, request, Wire::lease).await();
     }
 
     /** Ends a lease now, and removes the attached keys. */
     public DeleteResult revoke(long lease) {
         var request = RevokeLeaseRequest.newBuilder().setLease(lease).build();
-        var method = LeasesGrpc.getRevokeMethod();
-        return client.await(
-                () ->
-                        client.request(
-                                RoutingMode.KNOWN, CallKind.WRITE, method, request, Wire::revoked));
+        return call(CallKind.WRITE, LeasesGrpc.getRevokeMethod(), request, Wire::revoked).await();
     }
 
     /** The leases that have not ended, ascending. */
     public LeaseList list() {
         var method = LeasesGrpc.getListMethod();
         var request = ListLeasesRequest.getDefaultInstance();
-        return client.await(
-                () ->
-                        client.request(
-                                RoutingMode.KNOWN,
-                                CallKind.LINEARIZABLE_READ,
-                                method,
-                                request,
-                                Wire::leases));
+        return call(CallKind.LINEARIZABLE_READ, method, request, Wire::leases).await();
+    }
+
+    /** Prepares a request about leases. It names no keyspace, so its group is looked up first. */
+    private <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> call(
+            CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        return client.calls.request(RoutingMode.KNOWN, kind, method, request, reader);
     }
 }

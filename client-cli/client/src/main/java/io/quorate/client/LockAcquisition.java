@@ -5,13 +5,14 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Reason;
 import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.ElectionsGrpc;
 import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,15 +48,33 @@ final class LockAcquisition {
         }
     }
 
+    /** A place in the lock's queue. The first place holds the lock. */
+    private record Place(Header header, Fence fence, boolean isFirst) implements CallResult {
+
+        static Place of(LockResponse response) {
+            return new Place(
+                    Wire.header(response.getHeader()),
+                    Fence.of(response.getFence()),
+                    response.getHeld());
+        }
+
+        static Place of(CampaignResponse response) {
+            return new Place(
+                    Wire.header(response.getHeader()),
+                    Fence.of(response.getFence()),
+                    response.getElected());
+        }
+    }
+
     private final KvClient client;
     private final Spec spec;
-    private final OptionalLong endsNanos;
+    private final Optional<Long> endsNanos;
     private final CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
     private final AtomicBoolean isOver = new AtomicBoolean();
     private volatile Optional<LeaseKeepAlive> lease = Optional.empty();
     private volatile CompletableFuture<Void> leaseReleased =
             CompletableFuture.completedFuture(null);
-    private volatile Optional<CompletableFuture<LockQueueResult>> call = Optional.empty();
+    private volatile Optional<CompletableFuture<Place>> call = Optional.empty();
     private long createRevision;
     private boolean hasBegunAgain;
 
@@ -63,14 +82,7 @@ final class LockAcquisition {
         this.client = client;
         this.spec = spec;
         this.endsNanos =
-                spec.timeout().isEmpty()
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(System.nanoTime() + nanos(spec.timeout().get()));
-    }
-
-    /** Converts a timeout to nanoseconds, saturating instead of overflowing. */
-    private static long nanos(Duration timeout) {
-        return TimeUnit.NANOSECONDS.convert(timeout);
+                spec.timeout().map(TimeUnit.NANOSECONDS::convert).map(n -> System.nanoTime() + n);
     }
 
     /** Starts to acquire a lock. The result is empty on a timeout. Cancelling the future aborts. */
@@ -82,7 +94,7 @@ final class LockAcquisition {
 
     /** Acquires a lock, blocking. Interrupting the thread aborts the acquisition. */
     static Optional<HeldLock> acquire(KvClient client, Spec spec) {
-        client.checkNotOnLoop();
+        client.core.checkNotOnLoop();
         var acquisition = new LockAcquisition(client, spec);
         acquisition.begin();
         return CallFutures.uninterruptibly(acquisition::ended, acquisition::giveUp);
@@ -115,17 +127,12 @@ final class LockAcquisition {
     }
 
     private void begin() {
-        CallFutures.then(result, (held, failure) -> cancelled(failure));
+        CallFutures.then(result, held -> {}, this::cancelled);
         grant();
     }
 
     private void grant() {
-        CallFutures.then(
-                LeaseKeepAlive.granted(client, spec.ttl()),
-                (granted, failure) -> {
-                    if (failure != null) fail(failure);
-                    else queue(granted);
-                });
+        CallFutures.then(LeaseKeepAlive.granted(client, spec.ttl()), this::queue, this::fail);
     }
 
     private void cancelled(Throwable failure) {
@@ -168,22 +175,16 @@ final class LockAcquisition {
 
     private void requestPlace() {
         if (isOver.get()) return;
-        long left = endsNanos.isEmpty() ? CALL_NANOS : endsNanos.getAsLong() - System.nanoTime();
+        long left = endsNanos.isEmpty() ? CALL_NANOS : endsNanos.get() - System.nanoTime();
         long waitMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(Math.min(left, CALL_NANOS)));
         long limit = TimeUnit.MILLISECONDS.toNanos(waitMs) + client.options().timeoutNanos();
-        CompletableFuture<LockQueueResult> attempt =
-                attempt(lease.orElseThrow().client().withTimeoutNanos(limit), waitMs);
+        CallFactory timed = lease.orElseThrow().client().withTimeoutNanos(limit).calls;
+        CompletableFuture<Place> attempt = attempt(timed, waitMs).start();
         call = Optional.of(attempt);
-        CallFutures.then(
-                attempt,
-                (place, failure) -> {
-                    if (failure == null) placed(place);
-                    else if (isLeaseMisplaced(failure)) beginAgain();
-                    else refused(failure);
-                });
+        CallFutures.then(attempt, this::placed, this::refused);
     }
 
-    private CompletableFuture<LockQueueResult> attempt(KvClient timed, long waitMs) {
+    private PreparedCall<Place> attempt(CallFactory timed, long waitMs) {
         ByteString name = spec.name().byteString();
         long id = lease.orElseThrow().id();
         if (spec.value().isEmpty()) {
@@ -195,7 +196,7 @@ final class LockAcquisition {
                             .setWaitMs(waitMs)
                             .setCreateRevision(createRevision)
                             .build();
-            return timed.request(CallKind.WAIT, LocksGrpc.getLockMethod(), request, Wire::place);
+            return timed.request(CallKind.WAIT, LocksGrpc.getLockMethod(), request, Place::of);
         }
         var request =
                 CampaignRequest.newBuilder()
@@ -206,11 +207,10 @@ final class LockAcquisition {
                         .setWaitMs(waitMs)
                         .setCreateRevision(createRevision)
                         .build();
-        return timed.request(
-                CallKind.WAIT, ElectionsGrpc.getCampaignMethod(), request, Wire::place);
+        return timed.request(CallKind.WAIT, ElectionsGrpc.getCampaignMethod(), request, Place::of);
     }
 
-    private void placed(LockQueueResult place) {
+    private void placed(Place place) {
         createRevision = place.fence().createRevision();
         if (place.isFirst()) hold(place.fence());
         else if (isTimedOut()) timeOut();
@@ -235,16 +235,15 @@ final class LockAcquisition {
     }
 
     private boolean isTimedOut() {
-        return endsNanos.isPresent() && endsNanos.getAsLong() - System.nanoTime() <= 0;
+        return endsNanos.isPresent() && endsNanos.get() - System.nanoTime() <= 0;
     }
 
-    /**
-     * Retries after a transient failure, if the lease and so the queue entry certainly still exist.
-     */
+    /** Retries after a transient failure, if the lease and so the queue entry certainly exist. */
     private void refused(Throwable failure) {
         boolean mayPass = failure instanceof KvException why && why.reason().mayPass();
         boolean goesOn = mayPass && lease.orElseThrow().isValid() && !client.isClosed();
-        if (!goesOn || isTimedOut()) fail(failure);
+        if (isLeaseMisplaced(failure)) beginAgain();
+        else if (!goesOn || isTimedOut()) fail(failure);
         else client.schedule(PAUSE_NANOS, this::requestPlace);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.client.core.Reason;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,7 +26,7 @@ final class LockKeyWatcher implements WatchCall.Sink {
 
     private LockKeyWatcher(KvClient client, Fence fence, LeaseKeepAlive lease) {
         // Force linearizable reads: the caller's client may allow stale ones.
-        this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
+        this.client = client.linearizable();
         this.fence = fence;
         this.lease = lease;
     }
@@ -38,7 +39,8 @@ final class LockKeyWatcher implements WatchCall.Sink {
 
     private void watchFrom(long revision) {
         WatchQuery query = WatchQuery.key(fence.key()).from(revision);
-        watch = Optional.of(client.watch(query, this));
+        watch = Optional.of(WatchCall.of(client.core, client.options(), query, this));
+        watch.get().begin();
     }
 
     @Override
@@ -83,17 +85,14 @@ final class LockKeyWatcher implements WatchCall.Sink {
 
     private void checkKey() {
         if (isGone || client.isClosed()) return;
-        CallFutures.then(
-                client.found(fence.key()),
-                (found, failure) -> {
-                    if (failure == null) found(found);
-                    else if (isKeyspaceGone(failure)) gone();
-                    else if (lease.isValid()) scheduleCheck(failure);
-                });
+        CompletableFuture<GetResult> read =
+                CallFutures.start(end -> client.calls.get(fence.key(), end));
+        CallFutures.then(read, this::found, this::readFailed);
     }
 
-    private static boolean isKeyspaceGone(Throwable failure) {
-        return failure instanceof KvException why && why.reason() == Reason.KEYSPACE_NOT_FOUND;
+    private void readFailed(Throwable failure) {
+        if (failure instanceof KvException why && why.reason() == Reason.KEYSPACE_NOT_FOUND) gone();
+        else if (lease.isValid()) scheduleCheck(failure);
     }
 
     private void found(GetResult found) {

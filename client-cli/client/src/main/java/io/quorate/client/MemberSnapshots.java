@@ -1,10 +1,8 @@
 package io.quorate.client;
 
-import com.google.protobuf.MessageLite;
-
-import io.grpc.MethodDescriptor;
 import io.quorate.client.core.Guarantee;
 import io.quorate.v1.KeyspaceRoute;
+import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
@@ -14,13 +12,13 @@ import io.quorate.v1.TakeSnapshotResponse;
 
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The snapshots of one member. Reads go to the member that took the last snapshot, also if the
@@ -47,9 +45,8 @@ public final class MemberSnapshots {
      */
     public CompletableFuture<TakenSnapshot> take() {
         var request = TakeSnapshotRequest.getDefaultInstance();
-        return client.userFuture(
-                client.requestFromMember(
-                        address, MaintenanceGrpc.getTakeSnapshotMethod(), request, this::taken));
+        var method = MaintenanceGrpc.getTakeSnapshotMethod();
+        return client.calls.askOne(address, method, request, this::taken).async();
     }
 
     /** Takes a snapshot of one group, for a caller that saves all groups. Begin with group 1. */
@@ -62,20 +59,19 @@ public final class MemberSnapshots {
      * transaction in only some of its groups.
      */
     public CompletableFuture<GroupSnapshot> takeWithChecksums() {
-        return takePart(
-                response ->
-                        new GroupSnapshot(
-                                part(response),
-                                Map.copyOf(response.getTxnChecksumsMap()),
-                                response.getLastGroup()));
+        return takePart(this::withChecksums);
+    }
+
+    private GroupSnapshot withChecksums(TakeSnapshotResponse response) {
+        return new GroupSnapshot(
+                part(response), Map.copyOf(response.getTxnChecksumsMap()), response.getLastGroup());
     }
 
     private <T extends CallResult> CompletableFuture<T> takePart(
             Function<TakeSnapshotResponse, T> reader) {
         var request = TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build();
-        return client.userFuture(
-                client.requestFromMember(
-                        address, MaintenanceGrpc.getTakeSnapshotMethod(), request, reader));
+        var method = MaintenanceGrpc.getTakeSnapshotMethod();
+        return client.calls.askOne(address, method, request, reader).async();
     }
 
     /**
@@ -92,13 +88,9 @@ public final class MemberSnapshots {
         // Probe with a read of an arbitrary key: a replica checks the session's token against all
         // its data, not only that key.
         var request = Requests.get(context, Bytes.utf8("any"));
-        return client.userFuture(
-                client.requestFromMember(
-                                address,
-                                KvMethod.SIBLINGS.method(),
-                                request,
-                                KvMethod.SIBLINGS.reader())
-                        .thenApply(response -> isAlone(response.header())));
+        var read =
+                client.calls.askOne(address, KvGrpc.getGetMethod(), request, QuorumWire::siblings);
+        return client.userFuture(read.start().thenApply(response -> isAlone(response.header())));
     }
 
     private static boolean isAlone(Header read) {
@@ -117,14 +109,13 @@ public final class MemberSnapshots {
 
     private BackupPart part(TakeSnapshotResponse response) {
         var others = new TreeMap<Integer, String>();
-        for (KeyspaceRoute route : response.getOtherGroupsList())
+        var rings = new HashSet<Integer>();
+        for (KeyspaceRoute route : response.getOtherGroupsList()) {
             others.put(route.getGroup(), route.getKeyspace());
-        Set<Integer> rings =
-                response.getOtherGroupsList().stream()
-                        .filter(KeyspaceRoute::getQuorum)
-                        .map(KeyspaceRoute::getGroup)
-                        .collect(Collectors.toUnmodifiableSet());
-        return new BackupPart(taken(response), Collections.unmodifiableSortedMap(others), rings);
+            if (route.getQuorum()) rings.add(route.getGroup());
+        }
+        return new BackupPart(
+                taken(response), Collections.unmodifiableSortedMap(others), Set.copyOf(rings));
     }
 
     /**
@@ -144,24 +135,19 @@ public final class MemberSnapshots {
                         .build();
         Function<ReadSnapshotResponse, Reply<Bytes>> reader =
                 response -> Reply.of(response.getHeader(), Bytes.of(response.getContent()));
-        return client.userFuture(
-                ask(MaintenanceGrpc.getReadSnapshotMethod(), request, reader)
-                        .thenApply(Reply::value));
+        var call =
+                holder.calls.askOne(
+                        address, MaintenanceGrpc.getReadSnapshotMethod(), request, reader);
+        return client.userFuture(call.start().thenApply(Reply::value));
     }
 
     /** Tells the member that it can delete a snapshot. */
     public CompletableFuture<Void> release(Bytes name) {
         var request = ReleaseSnapshotRequest.newBuilder().setSnapshot(name.byteString()).build();
-        return client.userFuture(
-                ask(
-                                MaintenanceGrpc.getReleaseSnapshotMethod(),
-                                request,
-                                response -> Reply.of(response.getHeader(), response))
-                        .thenAccept(released -> {}));
-    }
-
-    private <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> ask(
-            MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return holder.requestFromMember(address, method, request, reader);
+        var method = MaintenanceGrpc.getReleaseSnapshotMethod();
+        var call =
+                holder.calls.askOne(
+                        address, method, request, done -> Reply.of(done.getHeader(), done));
+        return client.userFuture(call.start().thenAccept(released -> {}));
     }
 }

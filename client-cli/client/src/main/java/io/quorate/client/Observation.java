@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Observation implements AutoCloseable {
 
     private final KvClient client;
-    private final Elections elections;
+
     private final Bytes name;
     private final ElectionListener listener;
     private final ListenerDispatcher dispatcher;
@@ -28,12 +28,13 @@ public final class Observation implements AutoCloseable {
     private boolean isStale;
     private boolean isOver;
 
-    Observation(KvClient client, Elections elections, Bytes name, ElectionListener listener) {
+    Observation(KvClient client, Bytes name, ElectionListener listener) {
         this.client = client;
-        this.elections = elections;
+
         this.name = name;
         this.listener = listener;
-        this.dispatcher = client.dispatcher(listener::ended, this::close);
+        this.dispatcher =
+                new ListenerDispatcher(client.core.callbacks(), listener::ended, this::close);
     }
 
     void begin() {
@@ -45,7 +46,7 @@ public final class Observation implements AutoCloseable {
         isReading = true;
         isStale = false;
         CallFutures.then(
-                elections.current(name),
+                client.elections().current(name).start(),
                 (result, failure) -> {
                     isReading = false;
                     if (failure instanceof KvException why) end(why);

@@ -485,7 +485,7 @@ public final class Session implements Kv {
     /** Reads a range page by page. The session counts it as seen from the first page on. */
     @Override
     public RangePages pages(RangeQuery query) {
-        client.checkNotOnLoop();
+        client.core.checkNotOnLoop();
         return now().calls
                 .pages(
                         query,

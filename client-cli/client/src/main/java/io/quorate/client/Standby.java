@@ -130,13 +130,8 @@ public final class Standby {
     /** Asks the first endpoint that answers. This works without a majority. */
     public Status status() {
         var request = StandbyStatusRequest.getDefaultInstance();
-        return client.await(
-                () ->
-                        client.request(
-                                CallKind.LOCAL_READ,
-                                StandbyGrpc.getStatusMethod(),
-                                request,
-                                Standby::read));
+        var method = StandbyGrpc.getStatusMethod();
+        return client.calls.request(CallKind.LOCAL_READ, method, request, Standby::read).await();
     }
 
     /** Asks one member. */
@@ -153,13 +148,13 @@ public final class Standby {
      */
     public ChangeResult switchOver(String site) {
         var request = SwitchoverRequest.newBuilder().setSite(site).build();
-        return client.await(
-                () ->
-                        client.request(
-                                CallKind.WRITE_ONCE,
-                                StandbyGrpc.getSwitchoverMethod(),
-                                request,
-                                response -> new ChangeResult(Wire.header(response.getHeader()))));
+        return client.calls
+                .request(
+                        CallKind.WRITE_ONCE,
+                        StandbyGrpc.getSwitchoverMethod(),
+                        request,
+                        response -> new ChangeResult(Wire.header(response.getHeader())))
+                .await();
     }
 
     /**
@@ -187,9 +182,8 @@ public final class Standby {
 
     private <Q extends MessageLite, R, T extends CallResult> T ask(
             Member member, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        KvClient there = client.atMember(member.id());
-        return there.await(
-                () -> there.requestFromMember(member.clientAddress(), method, request, reader));
+        CallFactory there = client.atMember(member.id()).calls;
+        return there.askOne(member.clientAddress(), method, request, reader).await();
     }
 
     private static Status read(StandbyStatusResponse response) {
@@ -207,9 +201,7 @@ public final class Standby {
     }
 
     private static Site read(io.quorate.v1.Site site) {
-        return new Site(
-                site.getName(),
-                site.getPrimary(),
+        List<Member> members =
                 site.getMembersList().stream()
                         .map(
                                 it ->
@@ -217,8 +209,12 @@ public final class Standby {
                                                 it.getId(),
                                                 it.getClientAddress(),
                                                 read(it.getState())))
-                        .toList(),
-                read(site.getLagsList()));
+                        .toList();
+        return new Site(
+                site.getName(),
+                site.getPrimary(),
+                members,
+                site.getLagsList().stream().map(Standby::read).toList());
     }
 
     private static State read(SiteMemberState state) {
@@ -230,17 +226,10 @@ public final class Standby {
         };
     }
 
-    private static List<Lag> read(List<GroupLag> lags) {
-        return lags.stream()
-                .map(
-                        lag ->
-                                new Lag(
-                                        lag.getGroup(),
-                                        lag.getKeyspace(),
-                                        lag.hasLagMs()
-                                                ? Optional.of(Duration.ofMillis(lag.getLagMs()))
-                                                : Optional.empty()))
-                .toList();
+    private static Lag read(GroupLag lag) {
+        Optional<Duration> behind =
+                lag.hasLagMs() ? Optional.of(Duration.ofMillis(lag.getLagMs())) : Optional.empty();
+        return new Lag(lag.getGroup(), lag.getKeyspace(), behind);
     }
 
     private static PromotionReport read(PromoteSiteResponse response) {
@@ -249,7 +238,7 @@ public final class Standby {
                         Wire.header(response.getHeader()),
                         response.getEpoch(),
                         List.copyOf(response.getVotersList()),
-                        read(response.getLagsList()),
+                        response.getLagsList().stream().map(Standby::read).toList(),
                         List.copyOf(response.getTornKeyspacesList()),
                         List.copyOf(response.getEmptiedKeyspacesList()));
         return new PromotionReport(promotion, Map.copyOf(response.getLastRevisionsMap()));

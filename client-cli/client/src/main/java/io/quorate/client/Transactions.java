@@ -53,14 +53,10 @@ public final class Transactions {
 
     /** Asks the first endpoint that answers. This works without a majority. */
     public OpenList list() {
-        KvClient first = client.inGroup(Groups.FIRST);
-        return first.await(
-                () ->
-                        first.request(
-                                CallKind.LOCAL_READ,
-                                TransactionsGrpc.getListMethod(),
-                                ListTransactionsRequest.getDefaultInstance(),
-                                Transactions::all));
+        var method = TransactionsGrpc.getListMethod();
+        var request = ListTransactionsRequest.getDefaultInstance();
+        CallFactory first = client.inGroup(Groups.FIRST).calls;
+        return first.request(CallKind.LOCAL_READ, method, request, Transactions::all).await();
     }
 
     private static OpenList all(ListTransactionsResponse response) {
@@ -94,13 +90,13 @@ public final class Transactions {
     public CompletableFuture<Paused> pauseAsync(int group, Duration duration) {
         var request =
                 PauseTransactionsRequest.newBuilder().setDurationMs(duration.toMillis()).build();
-        KvClient inGroup = client.inGroup(group);
-        return inGroup.userFuture(
-                inGroup.request(
+        CallFactory calls = client.inGroup(group).calls;
+        return calls.request(
                         CallKind.WRITE_ONCE,
                         TransactionsGrpc.getPauseMethod(),
                         request,
                         response ->
-                                new Paused(Wire.header(response.getHeader()), response.getOpen())));
+                                new Paused(Wire.header(response.getHeader()), response.getOpen()))
+                .async();
     }
 }

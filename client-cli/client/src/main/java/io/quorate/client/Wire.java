@@ -2,16 +2,15 @@ package io.quorate.client;
 
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.WatchInput;
-import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.ClockOffset;
+import io.quorate.v1.CompactResponse;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.Event;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.ListLeasesResponse;
-import io.quorate.v1.LockResponse;
 import io.quorate.v1.ProclaimResponse;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RangeResponse;
@@ -19,6 +18,7 @@ import io.quorate.v1.RegisterClientResponse;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.RevokeLeaseResponse;
 import io.quorate.v1.SessionGuarantee;
+import io.quorate.v1.SkipRevisionsResponse;
 import io.quorate.v1.StatusResponse;
 import io.quorate.v1.TransferLeadershipResponse;
 import io.quorate.v1.WatchResponse;
@@ -119,14 +119,12 @@ final class Wire {
         return new LeaseList(header(response.getHeader()), List.copyOf(response.getLeasesList()));
     }
 
-    static LockQueueResult place(LockResponse response) {
-        return new LockQueueResult(
-                header(response.getHeader()), Fence.of(response.getFence()), response.getHeld());
+    static CompactResult compacted(CompactResponse response) {
+        return new CompactResult(header(response.getHeader()), response.getCompactedRevision());
     }
 
-    static LockQueueResult place(CampaignResponse response) {
-        return new LockQueueResult(
-                header(response.getHeader()), Fence.of(response.getFence()), response.getElected());
+    static CallResult skipped(SkipRevisionsResponse response) {
+        return Reply.of(response.getHeader(), response);
     }
 
     static PutResult proclaimed(ProclaimResponse response) {

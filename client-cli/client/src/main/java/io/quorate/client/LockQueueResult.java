@@ -1,8 +1,0 @@
-package io.quorate.client;
-
-/**
- * A place in a lock's queue.
- *
- * @param isFirst whether it holds the lock
- */
-record LockQueueResult(Header header, Fence fence, boolean isFirst) implements CallResult {}

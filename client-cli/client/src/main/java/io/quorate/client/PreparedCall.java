@@ -1,0 +1,26 @@
+package io.quorate.client;
+
+import io.quorate.client.internal.call.LoopTask;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A call that has not begun. Each method begins it, and returns its result in another way. */
+record PreparedCall<T>(ClientContext core, Function<Completion<T>, LoopTask> maker) {
+
+    /** Blocks until the call has ended. Throws instead if called on the event loop. */
+    T await() {
+        core.checkNotOnLoop();
+        return CallFutures.result(start());
+    }
+
+    /** Returns a future for users, whose stages run on the callback executor. */
+    CompletableFuture<T> async() {
+        return UserFuture.of(core, start());
+    }
+
+    /** Returns a future for internal use, which completes on the event loop. */
+    CompletableFuture<T> start() {
+        return CallFutures.start(maker);
+    }
+}
