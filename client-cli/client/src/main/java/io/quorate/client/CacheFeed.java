@@ -60,7 +60,6 @@ final class CacheFeed {
     private Optional<Copy> copy = Optional.empty();
     private long pauseNanos = PAUSE_NANOS_MIN;
     private long lastRenewal;
-    private boolean isClosed;
 
     /**
      * @param client a client whose reads are linearizable
@@ -82,7 +81,7 @@ final class CacheFeed {
     }
 
     void renew() {
-        if (isClosed || client.isClosed()) return;
+        if (keys.isClosed() || client.isClosed()) return;
         long number = ++lastRenewal;
         var sent = CachedKeys.now();
         Token before = session.token();
@@ -151,8 +150,8 @@ final class CacheFeed {
         ended.ifPresent(its -> its.call.cancelFromOutside());
     }
 
+    /** Frees the keys, after {@link CachedKeys#close}. */
     void close() {
-        isClosed = true;
         lastRenewal++;
         drop();
     }
@@ -208,7 +207,7 @@ final class CacheFeed {
         public void ended() {
             if (!isCurrent()) return;
             var query = WatchQuery.prefix(prefix).withProgress(period);
-            call = WatchCall.after(loaded, client.core, client.options(), query, this);
+            call = WatchCall.after(loaded, client, query, this);
             call.begin();
         }
 
@@ -236,11 +235,6 @@ final class CacheFeed {
         @Override
         public void interrupted() {
             isInterrupted = true;
-        }
-
-        @Override
-        public boolean hasCapacity() {
-            return true;
         }
 
         @Override

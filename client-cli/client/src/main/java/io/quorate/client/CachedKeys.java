@@ -72,6 +72,10 @@ final class CachedKeys {
         isClosed = true;
     }
 
+    boolean isClosed() {
+        return isClosed;
+    }
+
     void clear() {
         change(
                 () -> {
@@ -150,24 +154,20 @@ final class CachedKeys {
      * @param query must be sorted by key, and have no revision filters
      */
     Optional<RangeResult> range(RangeQuery query) {
-        return read(
-                () -> {
-                    NavigableMap<Bytes, KeyValue> within =
-                            query.end().isEmpty()
-                                    ? keys.tailMap(query.start(), true)
-                                    : keys.subMap(query.start(), true, query.end(), false);
-                    if (query.order().direction() == RangeQuery.Direction.DESCENDING)
-                        within = within.descendingMap();
-                    Iterator<KeyValue> left = within.values().iterator();
-                    List<KeyValue> found = new ArrayList<>();
-                    while (left.hasNext() && (query.limit() == 0 || found.size() < query.limit()))
-                        found.add(
-                                query.content() == RangeQuery.Content.KEYS
-                                        ? withoutValue(left.next())
-                                        : left.next());
-                    return new RangeResult(
-                            header, Collections.unmodifiableList(found), left.hasNext());
-                });
+        return read(() -> collect(query));
+    }
+
+    private RangeResult collect(RangeQuery query) {
+        NavigableMap<Bytes, KeyValue> within = keys.tailMap(query.start(), true);
+        if (!query.end().isEmpty()) within = within.headMap(query.end(), false);
+        if (query.order().direction() == RangeQuery.Direction.DESCENDING)
+            within = within.descendingMap();
+        Iterator<KeyValue> left = within.values().iterator();
+        List<KeyValue> found = new ArrayList<>();
+        boolean keysOnly = query.content() == RangeQuery.Content.KEYS;
+        while (left.hasNext() && (query.limit() == 0 || found.size() < query.limit()))
+            found.add(keysOnly ? withoutValue(left.next()) : left.next());
+        return new RangeResult(header, Collections.unmodifiableList(found), left.hasNext());
     }
 
     private static KeyValue withoutValue(KeyValue kv) {

@@ -14,35 +14,30 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.UpdateRequest;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Creates the calls of a client with its options. The caller starts them. */
-final class CallFactory {
+/**
+ * Creates the calls of a client with its options. The caller starts them.
+ *
+ * @param registrations if present, each write gets a sequence number and is exactly-once
+ * @param pipeline if present, carries all calls that can be pipelined
+ */
+record CallFactory(
+        ClientContext core,
+        RequestOptions options,
+        Optional<GroupRegistrations> registrations,
+        Optional<PipelineStreams> pipeline) {
 
     /** The largest request that may share a stream with others. */
     private static final int SHARED_BYTES_MAX = 64 << 10;
 
-    private final ClientContext core;
-    private final RequestOptions options;
-    private final Optional<GroupRegistrations> registrations;
-    private final Optional<PipelineStreams> pipeline;
-
-    /**
-     * @param registrations if present, each write gets a sequence number and is exactly-once
-     * @param pipeline if present, carries all calls that can be pipelined
-     */
-    CallFactory(
-            ClientContext core,
-            RequestOptions options,
-            Optional<GroupRegistrations> registrations,
-            Optional<PipelineStreams> pipeline) {
-        this.pipeline = pipeline;
-        this.core = core;
-        this.options = options;
-        this.registrations = registrations;
+    CallFactory through(PipelineStreams streams) {
+        return new CallFactory(core, options, registrations, Optional.of(streams));
     }
 
     /** A factory whose writes replace the values that a causal context has seen. */
@@ -129,16 +124,28 @@ final class CallFactory {
     }
 
     LoopTask range(RangeQuery query, Completion<? super RangeResult> completion) {
-        var gathered = new RangeCollector(counting(KvGrpc.getRangeMethod(), completion));
-        var call = pages(query, gathered);
-        gathered.cancelledBy(call::cancelFromOutside);
-        return call;
+        return collected(
+                Requests.range(options, query),
+                (last, kvs) -> new RangeResult(last.header(), kvs, last.more()),
+                completion);
     }
 
-    RangePages pages(RangeQuery query, Consumer<RangePage> seen) {
-        var pages = new RangePages(options.timeoutNanos());
-        pages.begin(pages(query, pages.sink(seen)));
-        return pages;
+    LoopTask count(RangeQuery query, Completion<? super CountResult> completion) {
+        return collected(
+                Requests.count(options, query),
+                (last, kvs) -> new CountResult(last.header(), last.count(), last.more()),
+                completion);
+    }
+
+    private <T> LoopTask collected(
+            RangeRequest request,
+            BiFunction<RangePage, List<KeyValue>, T> result,
+            Completion<? super T> completion) {
+        var collector =
+                new RangeCollector<T>(result, counting(KvGrpc.getRangeMethod(), completion));
+        LoopTask call = ranged(request, collector);
+        collector.cancelledBy(call::cancelFromOutside);
+        return call;
     }
 
     /** Creates a range read that passes its pages to a sink, one by one. */
@@ -146,20 +153,18 @@ final class CallFactory {
         return ranged(Requests.range(options, query), sink);
     }
 
-    LoopTask count(RangeQuery query, Completion<? super CountResult> completion) {
-        var request = Requests.count(options, query);
-        var counted = new RangeCounter(counting(KvGrpc.getRangeMethod(), completion));
-        return ranged(request, counted);
+    private RoutedCall<RangeCall> ranged(RangeRequest request, RangeCall.Sink sink) {
+        return streaming(
+                leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink), sink::failed);
     }
 
-    private RoutedCall<RangeCall> ranged(RangeRequest request, RangeCall.Sink sink) {
+    /**
+     * Routes a call whose responses come as a stream, so that its reader can pause and resume it.
+     */
+    <C extends LoopTask> RoutedCall<C> streaming(
+            Function<GroupLeg, C> maker, Consumer<KvException> failed) {
         return new RoutedCall<>(
-                core,
-                options,
-                RoutingMode.GUESSED,
-                Optional.empty(),
-                leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink),
-                sink::failed);
+                core, options, RoutingMode.GUESSED, Optional.empty(), maker, failed);
     }
 
     private RangeRequest fitted(RangeRequest request, GroupLeg leg) {

@@ -1,9 +1,11 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.Log;
 import io.quorate.client.internal.call.LoopTask;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,20 +45,23 @@ final class CallFutures {
 
     /** Waits for the result of a future that can fail only with a {@link KvException}. */
     static <T> T result(CompletableFuture<T> future) {
-        return uninterruptibly(
-                () -> {
-                    try {
-                        return future.get();
-                    } catch (ExecutionException failed) {
-                        if (failed.getCause() instanceof KvException why) throw why.thrownHere();
-                        throw new IllegalStateException(failed.getCause());
-                    }
-                },
-                () -> cancel(future));
+        Runnable cancel = future instanceof CallFuture<?> ours ? ours::cancelCall : () -> {};
+        return uninterruptibly(() -> get(future), cancel);
     }
 
-    private static void cancel(CompletableFuture<?> future) {
-        if (future instanceof CallFuture<?> ours) ours.cancelCall();
+    /** As {@link #result}, but an interrupt ends the wait. */
+    static <T> T get(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof KvException why) throw why.thrownHere();
+            throw new IllegalStateException(failed.getCause());
+        }
+    }
+
+    /** The failure itself, which a dependent stage of a future wraps in another exception. */
+    static Throwable unwrapped(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
     /** Calls a function when a future has ended. */
@@ -144,6 +149,30 @@ final class CallFutures {
             boolean cancelled = super.cancel(mayInterruptIfRunning);
             if (cancelled) cancelCall();
             return cancelled;
+        }
+    }
+
+    /** Catches the exceptions of a user's completion, so that they do not stop the event loop. */
+    record Guarded<T>(Completion<? super T> completion) implements Completion<T> {
+
+        private static final String THREW = "A completion threw an exception, which it must not do";
+
+        @Override
+        public void succeeded(T result) {
+            try {
+                completion.succeeded(result);
+            } catch (RuntimeException | Error thrown) {
+                Log.warn(THREW, thrown);
+            }
+        }
+
+        @Override
+        public void failed(KvException why) {
+            try {
+                completion.failed(why);
+            } catch (RuntimeException | Error thrown) {
+                Log.warn(THREW, thrown);
+            }
         }
     }
 }

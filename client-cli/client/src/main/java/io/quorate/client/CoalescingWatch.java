@@ -4,6 +4,7 @@ import io.quorate.client.core.Reason;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A watch that survives a compaction of changes that it still needs, and a restore of the cluster
@@ -17,41 +18,12 @@ import java.util.Optional;
  */
 public final class CoalescingWatch implements AutoCloseable {
 
-    /** The current source of updates. */
-    private sealed interface Source extends AutoCloseable {
-
-        /** The next update from here; empty if another source takes over. */
-        Optional<CoalescedUpdate> next(CoalescingWatch reader);
-
-        @Override
-        void close();
-
-        record Changes(Watch watch) implements Source {
-
-            @Override
-            public Optional<CoalescedUpdate> next(CoalescingWatch reader) {
-                return reader.change(watch);
-            }
-
-            @Override
-            public void close() {
-                watch.close();
-            }
-        }
-
-        record State(RangePages pages) implements Source {
-
-            @Override
-            public Optional<CoalescedUpdate> next(CoalescingWatch reader) {
-                return reader.page(pages);
-            }
-
-            @Override
-            public void close() {
-                pages.close();
-            }
-        }
-    }
+    /**
+     * The current source of updates: a watch, or a read of the whole state.
+     *
+     * @param next waits for the next update; empty if another source has taken over
+     */
+    private record Source(Supplier<Optional<CoalescedUpdate>> next, Runnable close) {}
 
     private final KvClient client;
     private final WatchQuery query;
@@ -62,7 +34,11 @@ public final class CoalescingWatch implements AutoCloseable {
     CoalescingWatch(KvClient client, WatchQuery query) {
         this.client = client;
         this.query = query;
-        source = new Source.Changes(client.watch(query));
+        source = changes(client.watch(query));
+    }
+
+    private Source changes(Watch watch) {
+        return new Source(() -> change(watch), watch::close);
     }
 
     /**
@@ -73,7 +49,7 @@ public final class CoalescingWatch implements AutoCloseable {
      */
     public CoalescedUpdate next() {
         while (true) {
-            Optional<CoalescedUpdate> next = source.next(this);
+            Optional<CoalescedUpdate> next = source.next().get();
             if (next.isPresent()) return next.get();
         }
     }
@@ -95,9 +71,10 @@ public final class CoalescingWatch implements AutoCloseable {
 
     /** Starts reading all keys, linearizably, so that the state includes every delivered change. */
     private void beginState() {
-        var latest = client.linearizable();
+
         hasPage = false;
-        goOnWith(new Source.State(latest.pages(range(query.keys()))));
+        RangePages pages = client.linearizable().pages(range(query.keys()));
+        goOnWith(new Source(() -> page(pages), pages::close));
     }
 
     private static RangeQuery range(Keys keys) {
@@ -125,9 +102,8 @@ public final class CoalescingWatch implements AutoCloseable {
         boolean isFirst = !hasPage;
         hasPage = true;
         Header header = page.header();
-        if (page.last()) {
-            goOnWith(new Source.Changes(client.watchAfter(header, query)));
-        }
+        if (page.last())
+            goOnWith(changes(new Watch().begin(to -> WatchCall.after(header, client, query, to))));
         return Optional.of(
                 new CoalescedUpdate.State(
                         header.node(), header.revision(), page.kvs(), isFirst, page.last()));
@@ -135,15 +111,15 @@ public final class CoalescingWatch implements AutoCloseable {
 
     /** Switches to the next source, and closes it if the watch was closed meanwhile. */
     private void goOnWith(Source next) {
-        source.close();
+        source.close().run();
         source = next;
-        if (isClosed) next.close();
+        if (isClosed) next.close().run();
     }
 
     /** Ends the watch. */
     @Override
     public void close() {
         isClosed = true;
-        source.close();
+        source.close().run();
     }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.zip.CRC32C;
 
 /**
  * A fencing token, which proves that a client holds a lock: the lock's key, and the revision that
@@ -76,10 +75,8 @@ public record Fence(String keyspace, Bytes key, long createRevision) {
     }
 
     private static ByteString checksum(ByteString message) {
-        var crc = new CRC32C();
-        crc.update(message.asReadOnlyByteBuffer());
         return ByteString.copyFrom(
-                ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
+                ByteBuffer.allocate(Integer.BYTES).putInt(Token.crc(message)).array());
     }
 
     /** The text form. */

@@ -23,7 +23,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
     interface Source {
 
         /** Starts the source, just before the subscriber's {@code onSubscribe}. */
-        void begin();
+        default void begin() {}
 
         /** The subscriber has taken all items, and has requested more. */
         void more();
@@ -76,7 +76,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
     }
 
     /** Signals {@code onError} once the queued items are delivered. */
-    void failed(KvException why) {
+    void failed(Throwable why) {
         serial.execute(() -> endWith(() -> subscriber.onError(why)));
     }
 

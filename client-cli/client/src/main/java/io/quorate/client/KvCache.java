@@ -175,16 +175,14 @@ public final class KvCache implements AutoCloseable {
         if (floor.isEmpty() || fresh.revision() == 0) return Optional.empty();
         var level = Consistency.atRevision(Math.max(floor.getAsLong(), fresh.revision()));
         try {
-            T result =
-                    read.apply(
-                            shared.client().with(shared.client().options().withConsistency(level)));
+            KvClient client = shared.client();
+            T result = read.apply(client.with(client.options().withConsistency(level)));
             Header header = result.header();
-            return header.group() == fresh.group()
+            boolean isSameHistory =
+                    header.group() == fresh.group()
                             && header.epoch() == fresh.epoch()
-                            && header.clusterId() == fresh.clusterId()
-                            && !predatesItsKeyspace(result)
-                    ? Optional.of(result)
-                    : Optional.empty();
+                            && header.clusterId() == fresh.clusterId();
+            return Optional.of(result).filter(it -> isSameHistory && !predatesItsKeyspace(it));
         } catch (KvException why) {
             if (REVISION_IS_GONE.contains(why.reason())) return Optional.empty();
             throw why;

@@ -144,7 +144,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     @Override
     public PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge) {
-        return SiblingResolver.resolve(this, key, merge, options.timeoutNanos());
+        return Siblings.resolve(this, key, merge, options.timeoutNanos());
     }
 
     @Override
@@ -254,8 +254,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     @Override
     public RangePages pages(RangeQuery query) {
-        core.checkNotOnLoop();
-        return calls.pages(query, page -> {});
+        return new RangePages(this, query, page -> {});
     }
 
     @Override
@@ -313,8 +312,7 @@ public final class KvClient implements Kv, AutoCloseable {
      */
     public Watch watch(WatchQuery query) {
         core.checkNotOnLoop();
-        var watch = new Watch();
-        watch.begin(WatchCall.of(core, options, query, watch.sink()));
+        Watch watch = new Watch().begin(sink -> WatchCall.of(this, query, sink));
         if (query.fromRevision() == 0) watch.awaitBegin();
         return watch;
     }
@@ -324,16 +322,7 @@ public final class KvClient implements Kv, AutoCloseable {
      * that the watch has begun. Close the subscription after use.
      */
     public WatchSubscription watch(WatchQuery query, WatchListener listener) {
-        var subscription = new WatchSubscription(core, listener);
-        subscription.begin(WatchCall.of(core, options, query, subscription.sink()));
-        return subscription;
-    }
-
-    /** Watches the changes after a read, in the keyspace that was read. */
-    Watch watchAfter(Header read, WatchQuery query) {
-        var watch = new Watch();
-        watch.begin(WatchCall.after(read, core, options, query, watch.sink()));
-        return watch;
+        return new WatchSubscription(this, query, listener);
     }
 
     /**
@@ -365,10 +354,7 @@ public final class KvClient implements Kv, AutoCloseable {
      * the reasons for which {@link Watch#next} throws.
      */
     public Flow.Publisher<WatchUpdate> watchPublisher(WatchQuery query) {
-        return subscriber -> {
-            var watch = new WatchPublisher(core, subscriber);
-            watch.begin(WatchCall.of(core, options, query, watch));
-        };
+        return Publishers.watch(this, query);
     }
 
     /**
@@ -377,10 +363,7 @@ public final class KvClient implements Kv, AutoCloseable {
      * for a page only when the subscriber has requested it.
      */
     public Flow.Publisher<RangePage> pagesPublisher(RangeQuery query) {
-        long timeoutNanos = options.timeoutNanos();
-        return subscriber ->
-                new RangePublisher(core, subscriber, timeoutNanos, sink -> calls.pages(query, sink))
-                        .subscribe();
+        return Publishers.pages(this, query);
     }
 
     /**
@@ -407,7 +390,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     /** Opens a {@link Pipeline}, which keeps operations in order. Close it after use. */
     public Pipeline pipeline() {
-        return Pipeline.of(core, options, registrations);
+        return new Pipeline(calls);
     }
 
     /**
@@ -556,7 +539,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     private <T> void begin(
             Completion<? super T> completion, Function<Completion<T>, LoopTask> call) {
-        Completion<T> guarded = new GuardedCompletion<>(completion);
+        Completion<T> guarded = new CallFutures.Guarded<>(completion);
         try {
             core.execute(call.apply(guarded));
         } catch (KvException notSent) {
@@ -601,7 +584,7 @@ public final class KvClient implements Kv, AutoCloseable {
         private int outstandingMax = OUTSTANDING_MAX;
         private Batching batching = Batching.BY_LOAD;
         private Optional<Executor> executor = Optional.empty();
-        private ClientMetrics metrics = new NoMetrics();
+        private ClientMetrics metrics = new ClientMetrics.None();
         private List<ClientInterceptor> interceptors = List.of();
         private Optional<Credentials> credentials = Optional.empty();
         private Optional<Authenticator> tokenSource = Optional.empty();

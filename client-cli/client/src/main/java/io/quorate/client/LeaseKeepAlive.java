@@ -103,7 +103,7 @@ final class LeaseKeepAlive {
     }
 
     private static KvException reason(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = CallFutures.unwrapped(failure);
         if (cause instanceof KvException why) return why;
         throw new CompletionException(cause);
     }

@@ -15,8 +15,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -102,24 +100,10 @@ final class LockAcquisition {
 
     /** Waits for the lock. If it was not acquired, tries to leave the queue before returning. */
     private Optional<HeldLock> ended() throws InterruptedException {
-        try {
-            Optional<HeldLock> held = result.get();
-            if (held.isEmpty()) leaseReleased();
-            return held;
-        } catch (ExecutionException failed) {
-            leaseReleased();
-            if (failed.getCause() instanceof KvException why) throw why.thrownHere();
-            throw new IllegalStateException(failed.getCause());
-        }
-    }
-
-    /** Waits until the lease has ended. If that fails, the lease ends by itself. */
-    private void leaseReleased() throws InterruptedException {
-        try {
-            leaseReleased.get();
-        } catch (ExecutionException endsByItself) {
-            return;
-        }
+        // A lease that cannot be released ends by itself, so that failure is ignored.
+        if (CallFutures.get(result.exceptionally(failure -> Optional.empty())).isEmpty())
+            CallFutures.get(leaseReleased.exceptionally(failure -> null));
+        return CallFutures.get(result);
     }
 
     private void giveUp() {
@@ -155,8 +139,7 @@ final class LockAcquisition {
     private void fail(Throwable failure) {
         if (!isOver.compareAndSet(false, true)) return;
         releaseLease();
-        result.completeExceptionally(
-                failure instanceof CompletionException ? failure.getCause() : failure);
+        result.completeExceptionally(CallFutures.unwrapped(failure));
     }
 
     private void timeOut() {

@@ -39,7 +39,7 @@ final class LockKeyWatcher implements WatchCall.Sink {
 
     private void watchFrom(long revision) {
         WatchQuery query = WatchQuery.key(fence.key()).from(revision);
-        watch = Optional.of(WatchCall.of(client.core, client.options(), query, this));
+        watch = Optional.of(WatchCall.of(client, query, this));
         watch.get().begin();
     }
 
@@ -49,11 +49,6 @@ final class LockKeyWatcher implements WatchCall.Sink {
             if (change instanceof KeyChange.Put put) check(put.kv());
             else gone();
         }
-    }
-
-    @Override
-    public boolean hasCapacity() {
-        return true;
     }
 
     private void check(KeyValue now) {

@@ -69,31 +69,21 @@ public final class Observation implements AutoCloseable {
     }
 
     private void watch(Header read) {
-        Bytes places = name.concat(Bytes.utf8("/"));
-        RoutedCall<WatchCall> call =
-                WatchCall.after(
-                        read,
-                        client.core,
-                        client.options(),
-                        WatchQuery.prefix(places),
-                        new WatchCall.Sink() {
-                            @Override
-                            public void updated(WatchUpdate update) {
-                                changed(update);
-                            }
+        var places = WatchQuery.prefix(name.concat(Bytes.utf8("/")));
+        var sink =
+                new WatchCall.Sink() {
+                    @Override
+                    public void updated(WatchUpdate update) {
+                        changed(update);
+                    }
 
-                            @Override
-                            public boolean hasCapacity() {
-                                return true;
-                            }
-
-                            @Override
-                            public void ended(KvException why) {
-                                watchEnded(why);
-                            }
-                        });
-        watch = Optional.of(call);
-        call.begin();
+                    @Override
+                    public void ended(KvException why) {
+                        watchEnded(why);
+                    }
+                };
+        watch = Optional.of(WatchCall.after(read, client, places, sink));
+        watch.get().begin();
     }
 
     /**

@@ -5,7 +5,8 @@ import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.LoopTask;
 
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -41,40 +42,29 @@ public final class Pipeline implements AutoCloseable {
     /** The most bytes of keys and values that one operation may count for. */
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
+    /** The most failed futures that {@link #close} checks. Later ones mostly fail alike. */
+    private static final int FAILURES_MAX = 1_000;
+
     private final ClientContext core;
-    private final PipelineStreams pipes;
+    private final PipelineStreams pipes = new PipelineStreams();
     private final CallFactory calls;
     private final int operationsMax;
     private final Semaphore operations;
     private final Throwable opener = new Throwable();
-    private final UnobservedFailures failures = new UnobservedFailures();
+    private final Queue<UserFuture<?>> failures = new ArrayBlockingQueue<>(FAILURES_MAX);
     private final Semaphore bytes = new Semaphore(UNANSWERED_BYTES_MAX, true);
 
-    private Pipeline(
-            ClientContext core, PipelineStreams pipes, CallFactory calls, int operationsMax) {
-        this.core = core;
-        this.pipes = pipes;
-        this.calls = calls;
-        this.operationsMax = operationsMax;
-        this.operations = new Semaphore(operationsMax, true);
-    }
-
     /**
-     * Creates a pipeline. With exactly-once, it uses only half of the registration's window of
-     * unanswered writes, so that the client can make other writes too.
+     * With exactly-once, a pipeline uses only half of the registration's window of unanswered
+     * writes, so that the client can make other writes too.
      */
-    static Pipeline of(
-            ClientContext core,
-            RequestOptions options,
-            Optional<GroupRegistrations> registrations) {
-        var pipes = new PipelineStreams();
+    Pipeline(CallFactory client) {
+        this.core = client.core();
+        this.calls = client.through(pipes);
+        this.operationsMax =
+                client.registrations().isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
+        this.operations = new Semaphore(operationsMax, true);
         core.execute(() -> core.pipelines().add(pipes));
-        int max = registrations.isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
-        return new Pipeline(
-                core,
-                pipes,
-                new CallFactory(core, options, registrations, Optional.of(pipes)),
-                max);
     }
 
     /** Stores a value under a key. */
@@ -139,7 +129,9 @@ public final class Pipeline implements AutoCloseable {
                     pipes.close();
                     core.pipelines().remove(pipes);
                 });
-        failures.throwFirst();
+        var unobserved = failures.stream().filter(each -> !each.isObserved()).findFirst();
+        failures.clear();
+        unobserved.ifPresent(CallFutures::result);
     }
 
     /**
@@ -151,47 +143,38 @@ public final class Pipeline implements AutoCloseable {
         int itsBytes = (int) Math.min(payloadBytes, PAYLOAD_BYTES_MAX) + OPERATION_BYTES;
         CompletableFuture<T> answered = admitted(itsBytes, call);
         var future = UserFuture.of(core, answered, opener);
-        CallFutures.then(
-                answered,
-                (result, why) -> {
-                    if (why != null) failures.add(future);
-                });
+        CallFutures.then(answered, result -> {}, why -> keepFailed(future));
         return future;
+    }
+
+    private void keepFailed(UserFuture<?> future) {
+        if (failures.offer(future)) return;
+        if (failures.removeIf(UserFuture::isObserved)) failures.offer(future);
     }
 
     private <T> CompletableFuture<T> admitted(
             int itsBytes, Function<Completion<T>, LoopTask> call) {
-        var future = new CallFutures.CallFuture<T>();
-        Optional<KvException> refused = whyNotAdmitted(itsBytes);
-        if (refused.isPresent()) {
-            future.failed(refused.get());
-            return future;
-        }
+        if (core.isOnLoop() && !tryAcquire(itsBytes))
+            return CompletableFuture.failedFuture(KvException.overloaded("this pipeline is full"));
+        if (!core.isOnLoop() && !acquire(itsBytes))
+            return CompletableFuture.failedFuture(
+                    KvException.notDone(Reason.CANCELLED, "interrupted"));
         Runnable ended =
                 () -> {
                     bytes.release(itsBytes);
                     operations.release();
                 };
+        var future = new CallFutures.CallFuture<T>();
+        var ending = new Ending<>(future, ended);
         try {
-            future.begin(call.apply(new Ending<>(future, ended)));
-            return future;
+            future.begin(call.apply(ending));
         } catch (KvException notSent) {
-            future.failed(notSent);
-            ended.run();
-            return future;
+            ending.failed(notSent);
         } catch (RuntimeException | Error notMade) {
             ended.run();
             throw notMade;
         }
-    }
-
-    private Optional<KvException> whyNotAdmitted(int itsBytes) {
-        boolean isAdmitted = core.isOnLoop() ? tryAcquire(itsBytes) : acquire(itsBytes);
-        if (isAdmitted) return Optional.empty();
-        return Optional.of(
-                core.isOnLoop()
-                        ? KvException.overloaded("this pipeline is full")
-                        : KvException.notDone(Reason.CANCELLED, "interrupted"));
+        return future;
     }
 
     private boolean tryAcquire(int itsBytes) {

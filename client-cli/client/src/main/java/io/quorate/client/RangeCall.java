@@ -24,7 +24,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     interface Sink {
 
         /** Called when the range starts or restarts. Discard all pages received so far. */
-        void begun();
+        default void begun() {}
 
         /** Takes a page. Returns true if the user now has it, so that the range cannot restart. */
         boolean page(RangePage page);

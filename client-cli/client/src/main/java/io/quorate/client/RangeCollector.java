@@ -3,17 +3,28 @@ package io.quorate.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
-/** Collects the pages of a range into one result. If the range breaks midway, it starts again. */
-final class RangeCollector implements RangeCall.Sink {
+/**
+ * Collects the pages of a range into one result. If the range breaks midway, it starts again.
+ *
+ * @param <T> the result: the keys, or their number
+ */
+final class RangeCollector<T> implements RangeCall.Sink {
 
-    private final Completion<? super RangeResult> completion;
+    private final BiFunction<RangePage, List<KeyValue>, T> result;
+    private final Completion<? super T> completion;
     private final List<KeyValue> kvs = new ArrayList<>();
     private Optional<RangePage> last = Optional.empty();
     private long bytes;
     private Runnable cancel = () -> {};
 
-    RangeCollector(Completion<? super RangeResult> completion) {
+    /**
+     * @param result makes the result from the last page and the keys of all pages
+     */
+    RangeCollector(
+            BiFunction<RangePage, List<KeyValue>, T> result, Completion<? super T> completion) {
+        this.result = result;
         this.completion = completion;
     }
 
@@ -50,12 +61,8 @@ final class RangeCollector implements RangeCall.Sink {
      */
     @Override
     public void ended() {
-        if (isTooLarge()) {
-            completion.failed(tooLarge());
-            return;
-        }
-        RangePage page = last.orElseThrow();
-        completion.succeeded(new RangeResult(page.header(), List.copyOf(kvs), page.more()));
+        if (isTooLarge()) completion.failed(tooLarge());
+        else completion.succeeded(result.apply(last.orElseThrow(), List.copyOf(kvs)));
     }
 
     @Override

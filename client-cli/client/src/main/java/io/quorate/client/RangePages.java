@@ -25,24 +25,24 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
 
     private final long timeoutNanos;
-    private RoutedCall<RangeCall> call;
+    private final RoutedCall<RangeCall> call;
     private Optional<Signal> ahead = Optional.empty();
     private boolean pageIsWanted;
 
-    RangePages(long timeoutNanos) {
-
-        this.timeoutNanos = timeoutNanos;
-    }
-
     /**
-     * The sink that queues pages for this iterator.
+     * Begins the read.
      *
      * @param seen gets each page before the reader does
      */
-    RangeCall.Sink sink(Consumer<RangePage> seen) {
+    RangePages(KvClient client, RangeQuery query, Consumer<RangePage> seen) {
+        client.core.checkNotOnLoop();
+        timeoutNanos = client.options().timeoutNanos();
+        call = client.calls.pages(query, sink(seen));
+        call.begin();
+    }
+
+    private RangeCall.Sink sink(Consumer<RangePage> seen) {
         return new RangeCall.Sink() {
-            @Override
-            public void begun() {}
 
             @Override
             public boolean page(RangePage page) {
@@ -61,11 +61,6 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
                 signals.add(new Signal.Failed(why));
             }
         };
-    }
-
-    void begin(RoutedCall<RangeCall> begun) {
-        call = begun;
-        begun.begin();
     }
 
     /**

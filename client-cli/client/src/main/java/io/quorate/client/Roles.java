@@ -66,14 +66,13 @@ public final class Roles {
     }
 
     private static Role role(RoleDescription role) {
-        return new Role(
-                role.getName(), role.getGrantsList().stream().map(GrantWire::grant).toList());
+        return new Role(role.getName(), role.getGrantsList().stream().map(Grant::of).toList());
     }
 
     private static RoleGrantRequest grants(String name, List<Grant> grants) {
         return RoleGrantRequest.newBuilder()
                 .setName(name)
-                .addAllGrants(grants.stream().map(GrantWire::message).toList())
+                .addAllGrants(grants.stream().map(Grant::message).toList())
                 .build();
     }
 }

@@ -108,6 +108,10 @@ public final class Session implements Kv {
                 client.options().withConsistency(Consistency.session(token(), guarantees)));
     }
 
+    private String keyspaceName() {
+        return MultiTxn.nameOf(client.options().keyspace());
+    }
+
     private void read(CallResult response) {
         readAt(response.header());
     }
@@ -155,8 +159,7 @@ public final class Session implements Kv {
      * has seen the keyspace in another cluster, epoch or group.
      */
     OptionalLong floorOf(Header cached) {
-        int group =
-                groups.getOrDefault(MultiTxn.nameOf(client.options().keyspace()), cached.group());
+        int group = groups.getOrDefault(keyspaceName(), cached.group());
         return isForeignTo(cached) || group != cached.group()
                 ? OptionalLong.empty()
                 : OptionalLong.of(floors.get().demand(group, guarantees));
@@ -164,7 +167,7 @@ public final class Session implements Kv {
 
     /** Records a read from a cache, without allocating unless its revision is new. */
     void hasReadCached(Header cached) {
-        groups.putIfAbsent(MultiTxn.nameOf(client.options().keyspace()), cached.group());
+        groups.putIfAbsent(keyspaceName(), cached.group());
         Floors.Floor floor = floors.get().groups().get(cached.group());
         if (floor == null || floor.read() < cached.revision()) readAt(cached);
     }
@@ -184,7 +187,7 @@ public final class Session implements Kv {
     }
 
     private void wroteWithoutResponse(Floors.Place made) {
-        groups.put(MultiTxn.nameOf(client.options().keyspace()), made.group());
+        groups.put(keyspaceName(), made.group());
         wroteAt(made);
     }
 
@@ -368,7 +371,7 @@ public final class Session implements Kv {
 
     @Override
     public PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge) {
-        return SiblingResolver.resolve(this, key, merge, client.options().timeoutNanos());
+        return Siblings.resolve(this, key, merge, client.options().timeoutNanos());
     }
 
     @Override
@@ -485,14 +488,13 @@ public final class Session implements Kv {
     /** Reads a range page by page. The session counts it as seen from the first page on. */
     @Override
     public RangePages pages(RangeQuery query) {
-        client.core.checkNotOnLoop();
-        return now().calls
-                .pages(
-                        query,
-                        page -> {
-                            met(client.options().keyspace(), page.header());
-                            shown(page.header(), page.kvs());
-                        });
+        return new RangePages(
+                now(),
+                query,
+                page -> {
+                    met(client.options().keyspace(), page.header());
+                    shown(page.header(), page.kvs());
+                });
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import io.quorate.client.core.Reason;
+
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * All values of a key.
@@ -12,5 +15,20 @@ public record Siblings(Header header, List<Bytes> values) implements CallResult 
     /** The causal context with which a write replaces all these values. */
     public KeyContext context() {
         return header.context();
+    }
+
+    /** The read, merge and write of {@link Kv#resolve}. */
+    static PutResult resolve(
+            Kv store, Bytes key, Function<List<Bytes>, Bytes> merge, long timeoutNanos) {
+        long end = System.nanoTime() + timeoutNanos;
+        while (true) {
+            Siblings found = store.siblings(key);
+            Bytes merged = merge.apply(found.values());
+            try {
+                return store.put(key, merged, found.context());
+            } catch (NotDoneException why) {
+                if (why.reason() != Reason.SIBLINGS_FULL || System.nanoTime() - end >= 0) throw why;
+            }
+        }
     }
 }

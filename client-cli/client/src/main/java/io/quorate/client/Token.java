@@ -95,21 +95,17 @@ public final class Token {
                 SessionFloors.newBuilder()
                         .setClusterId(floors.clusterId())
                         .setEpoch(floors.epoch());
-        floors.groups()
-                .forEach(
-                        (group, floor) ->
-                                message.addGroups(
-                                        GroupFloor.newBuilder()
-                                                .setGroup(group)
-                                                .setRead(floor.read())
-                                                .setWrite(floor.write())));
-        floors.vectors()
-                .forEach(
-                        (keyspace, counters) ->
-                                message.addVectors(
-                                        VectorFloor.newBuilder()
-                                                .setKeyspace(keyspace)
-                                                .putAllCounters(counters)));
+        for (var group : floors.groups().entrySet()) {
+            Floors.Floor floor = group.getValue();
+            message.addGroupsBuilder()
+                    .setGroup(group.getKey())
+                    .setRead(floor.read())
+                    .setWrite(floor.write());
+        }
+        for (var vector : floors.vectors().entrySet())
+            message.addVectorsBuilder()
+                    .setKeyspace(vector.getKey())
+                    .putAllCounters(vector.getValue());
         for (var ring : floors.rings().entrySet()) {
             message.addRingsBuilder()
                     .setGroup(ring.getKey())
@@ -117,14 +113,11 @@ public final class Token {
                     .addAllWritten(ring.getValue().written());
         }
         ByteString content = message.build().toByteString();
-        return SessionToken.newBuilder()
-                .setFloors(content)
-                .setCrc32C(crc(content))
-                .build()
-                .toByteString();
+        var sealed = SessionToken.newBuilder().setFloors(content).setCrc32C(crc(content));
+        return sealed.build().toByteString();
     }
 
-    private static int crc(ByteString content) {
+    static int crc(ByteString content) {
         var crc = new CRC32C();
         crc.update(content.asReadOnlyByteBuffer());
         return (int) crc.getValue();
@@ -157,14 +150,11 @@ public final class Token {
         var words = new StringBuilder();
         words.append(String.format("a session of cluster %016x", floors.clusterId()));
         if (floors.epoch() > 0) words.append(", restored ").append(floors.epoch()).append(" times");
-        floors.groups()
-                .forEach(
-                        (group, floor) ->
-                                words.append(spansGroups ? "; in group " + group : ":")
-                                        .append(" it has seen revision ")
-                                        .append(floor.read())
-                                        .append(" and written revision ")
-                                        .append(floor.write()));
+        for (var group : floors.groups().entrySet()) {
+            words.append(spansGroups ? "; in group " + group.getKey() : ":");
+            words.append(" it has seen revision ").append(group.getValue().read());
+            words.append(" and written revision ").append(group.getValue().write());
+        }
         floors.rings().keySet().forEach(ring -> words.append("; it has used ring ").append(ring));
         if (!floors.vectors().isEmpty()) {
             words.append("; keyspaces without a leader: ").append(floors.vectors());

@@ -79,14 +79,12 @@ final class UserFuture<T> extends CompletableFuture<T> {
     private void trace() {
         Optional<Throwable> stack = caller;
         if (stack.isEmpty() || !source.isCompletedExceptionally()) return;
-        CallFutures.then(
-                source,
-                (result, why) -> {
-                    Throwable cause = why instanceof CompletionException ? why.getCause() : why;
-                    if (cause instanceof KvException) {
-                        cause.setStackTrace(stack.get().getStackTrace());
-                    }
-                });
+        CallFutures.then(source, result -> {}, why -> setStack(why, stack.get()));
+    }
+
+    private static void setStack(Throwable failure, Throwable caller) {
+        if (CallFutures.unwrapped(failure) instanceof KvException why)
+            why.setStackTrace(caller.getStackTrace());
     }
 
     /**

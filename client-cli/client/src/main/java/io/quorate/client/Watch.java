@@ -6,6 +6,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The changes of some keys, one revision after the other. If a connection or a member fails, the
@@ -22,37 +23,20 @@ public final class Watch implements AutoCloseable {
     }
 
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
-    private final WatchBacklog backlog = new WatchBacklog();
     private final CountDownLatch hasBegun = new CountDownLatch(1);
-
-    private RoutedCall<WatchCall> call;
+    private final BufferedWatch watch =
+            new BufferedWatch(
+                    update -> add(new Signal.Update(update)), why -> add(new Signal.End(why)));
     private Optional<KvException> end = Optional.empty();
 
-    WatchCall.Sink sink() {
-        return new WatchCall.Sink() {
-            @Override
-            public void updated(WatchUpdate update) {
-                backlog.add(update);
-                signals.add(new Signal.Update(update));
-                hasBegun.countDown();
-            }
-
-            @Override
-            public boolean hasCapacity() {
-                return backlog.hasCapacity();
-            }
-
-            @Override
-            public void ended(KvException why) {
-                signals.add(new Signal.End(why));
-                hasBegun.countDown();
-            }
-        };
+    Watch begin(Function<WatchCall.Sink, RoutedCall<WatchCall>> maker) {
+        watch.begin(maker);
+        return this;
     }
 
-    void begin(RoutedCall<WatchCall> begun) {
-        call = begun;
-        begun.begin();
+    private void add(Signal signal) {
+        signals.add(signal);
+        hasBegun.countDown();
     }
 
     /** Waits until the watch is established, so that it misses no later change, or has ended. */
@@ -62,7 +46,7 @@ public final class Watch implements AutoCloseable {
                     hasBegun.await();
                     return this;
                 },
-                call::cancelFromOutside);
+                this::close);
     }
 
     /**
@@ -73,7 +57,7 @@ public final class Watch implements AutoCloseable {
      */
     public WatchUpdate next() {
         if (end.isPresent()) throw end.get().thrownHere();
-        return taken(CallFutures.uninterruptibly(signals::take, call::cancelFromOutside));
+        return taken(CallFutures.uninterruptibly(signals::take, this::close));
     }
 
     /**
@@ -83,15 +67,10 @@ public final class Watch implements AutoCloseable {
      */
     public Optional<WatchUpdate> poll(Duration timeout) {
         if (end.isPresent()) throw end.get().thrownHere();
-        Optional<Signal> signal =
-                CallFutures.uninterruptibly(
-                        () ->
-                                Optional.ofNullable(
-                                        signals.poll(
-                                                TimeUnit.NANOSECONDS.convert(timeout),
-                                                TimeUnit.NANOSECONDS)),
-                        call::cancelFromOutside);
-        return signal.map(this::taken);
+        long nanos = TimeUnit.NANOSECONDS.convert(timeout);
+        CallFutures.Wait<Optional<Signal>> wait =
+                () -> Optional.ofNullable(signals.poll(nanos, TimeUnit.NANOSECONDS));
+        return CallFutures.uninterruptibly(wait, this::close).map(this::taken);
     }
 
     private WatchUpdate taken(Signal signal) {
@@ -100,13 +79,13 @@ public final class Watch implements AutoCloseable {
             throw ended.why().thrownHere();
         }
         WatchUpdate update = ((Signal.Update) signal).update();
-        if (backlog.remove(update)) call.onCurrentLeg(WatchCall::resume);
+        watch.taken(update);
         return update;
     }
 
     /** Ends the watch. The caller can still take the updates that have already arrived. */
     @Override
     public void close() {
-        call.cancelFromOutside();
+        watch.cancel();
     }
 }

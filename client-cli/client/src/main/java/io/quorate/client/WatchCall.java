@@ -39,7 +39,9 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         default void interrupted() {}
 
         /** Whether there is capacity for one more response. */
-        boolean hasCapacity();
+        default boolean hasCapacity() {
+            return true;
+        }
 
         /** The watch has ended. */
         void ended(KvException why);
@@ -63,36 +65,21 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private long existedAt;
 
     /** A watch with a client's options. */
-    static RoutedCall<WatchCall> of(
-            ClientContext core, RequestOptions options, WatchQuery query, Sink sink) {
-        return of(core, options, query, sink, Long.MAX_VALUE);
+    static RoutedCall<WatchCall> of(KvClient client, WatchQuery query, Sink sink) {
+        return of(client, query, sink, Long.MAX_VALUE);
     }
 
     /** A watch of the changes after a read, which ends if the keyspace is no longer the same. */
-    static RoutedCall<WatchCall> after(
-            Header read, ClientContext core, RequestOptions options, WatchQuery query, Sink sink) {
-        return of(
-                core,
-                options.withGroup(read.group()),
-                query.from(read.revision() + 1),
-                sink,
-                read.revision());
+    static RoutedCall<WatchCall> after(Header read, KvClient client, WatchQuery query, Sink sink) {
+        WatchQuery later = query.from(read.revision() + 1);
+        return of(client.inGroup(read.group()), later, sink, read.revision());
     }
 
     private static RoutedCall<WatchCall> of(
-            ClientContext core,
-            RequestOptions options,
-            WatchQuery query,
-            Sink sink,
-            long existedAt) {
-        WatchRequest request = Requests.watch(options.context(), query);
-        return new RoutedCall<>(
-                core,
-                options,
-                RoutingMode.GUESSED,
-                Optional.empty(),
-                leg -> new WatchCall(leg, query, request, sink, existedAt),
-                sink::ended);
+            KvClient client, WatchQuery query, Sink sink, long existedAt) {
+        WatchRequest request = Requests.watch(client.options().context(), query);
+        return client.calls.streaming(
+                leg -> new WatchCall(leg, query, request, sink, existedAt), sink::ended);
     }
 
     private WatchCall(

@@ -4,49 +4,26 @@ package io.quorate.client;
 public final class WatchSubscription implements AutoCloseable {
 
     private final WatchListener listener;
-    private final ListenerDispatcher dispatcher;
-    private final WatchBacklog backlog = new WatchBacklog();
-    private volatile RoutedCall<WatchCall> call;
+    private final BufferedWatch watch;
 
-    WatchSubscription(ClientContext core, WatchListener listener) {
-
+    WatchSubscription(KvClient client, WatchQuery query, WatchListener listener) {
         this.listener = listener;
-        this.dispatcher = new ListenerDispatcher(core.callbacks(), listener::ended, this::close);
-    }
-
-    WatchCall.Sink sink() {
-        return new WatchCall.Sink() {
-            @Override
-            public void updated(WatchUpdate update) {
-                backlog.add(update);
-                dispatcher.dispatch(() -> deliver(update));
-            }
-
-            @Override
-            public boolean hasCapacity() {
-                return backlog.hasCapacity();
-            }
-
-            @Override
-            public void ended(KvException why) {
-                dispatcher.end(why);
-            }
-        };
+        var dispatcher =
+                new ListenerDispatcher(client.core.callbacks(), listener::ended, this::close);
+        watch =
+                new BufferedWatch(
+                        next -> dispatcher.dispatch(() -> deliver(next)), dispatcher::end);
+        watch.begin(sink -> WatchCall.of(client, query, sink));
     }
 
     private void deliver(WatchUpdate update) {
         listener.updated(update);
-        if (backlog.remove(update)) call.onCurrentLeg(WatchCall::resume);
-    }
-
-    void begin(RoutedCall<WatchCall> begun) {
-        call = begun;
-        begun.begin();
+        watch.taken(update);
     }
 
     /** Ends the watch, and calls {@link WatchListener#ended}. */
     @Override
     public void close() {
-        call.cancelFromOutside();
+        watch.cancel();
     }
 }

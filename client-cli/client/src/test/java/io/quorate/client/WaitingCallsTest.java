@@ -46,7 +46,13 @@ final class WaitingCallsTest extends ClientCases {
         cluster.member(1).script(full);
         ClientContext core = core();
         try {
-            var pipeline = Pipeline.of(core, RequestOptions.defaults(), Optional.empty());
+            var pipeline =
+                    new Pipeline(
+                            new CallFactory(
+                                    core,
+                                    RequestOptions.defaults(),
+                                    Optional.empty(),
+                                    Optional.empty()));
             var get = pipeline.get(KEY);
             while (waiting(core).isEmpty()) Thread.onSpinWait();
             get.cancel(true);
@@ -68,7 +74,7 @@ final class WaitingCallsTest extends ClientCases {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new NoMetrics(),
+                new ClientMetrics.None(),
                 List.of());
     }
 

@@ -1,0 +1,58 @@
+package io.quorate.client;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A watch whose updates wait for the user's code. It counts their bytes, and pauses the stream
+ * while too many wait. Thread-safe.
+ */
+final class BufferedWatch implements WatchCall.Sink {
+
+    /** How many bytes may wait before the watch stops asking for more. */
+    private static final long BYTES_MAX = 4L << 20;
+
+    private final Consumer<WatchUpdate> onUpdate;
+    private final Consumer<KvException> onEnd;
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile RoutedCall<WatchCall> call;
+
+    /** Both functions run on the event loop. They queue their argument for the user's code. */
+    BufferedWatch(Consumer<WatchUpdate> onUpdate, Consumer<KvException> onEnd) {
+        this.onUpdate = onUpdate;
+        this.onEnd = onEnd;
+    }
+
+    void begin(Function<WatchCall.Sink, RoutedCall<WatchCall>> maker) {
+        call = maker.apply(this);
+        call.begin();
+    }
+
+    @Override
+    public void updated(WatchUpdate update) {
+        bytes.addAndGet(update.bytes());
+        onUpdate.accept(update);
+    }
+
+    @Override
+    public boolean hasCapacity() {
+        return bytes.get() < BYTES_MAX;
+    }
+
+    @Override
+    public void ended(KvException why) {
+        onEnd.accept(why);
+    }
+
+    /** Notes that the user has taken an update, and resumes the stream if there is room again. */
+    void taken(WatchUpdate update) {
+        long left = bytes.addAndGet(-update.bytes());
+        boolean hasRoomAgain = left < BYTES_MAX && left + update.bytes() >= BYTES_MAX;
+        if (hasRoomAgain) call.onCurrentLeg(WatchCall::resume);
+    }
+
+    void cancel() {
+        call.cancelFromOutside();
+    }
+}
