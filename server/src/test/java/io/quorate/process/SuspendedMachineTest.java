@@ -50,7 +50,7 @@ class SuspendedMachineTest {
         }
 
         private static Object ofClient() throws ReflectiveOperationException {
-            Class<?> elapsed = Class.forName("io.quorate.client.internal.call.SuspendAwareClock");
+            Class<?> elapsed = Class.forName("io.quorate.client.internal.loop.SuspendAwareClock");
             Field time = elapsed.getDeclaredField("TIME");
             Method nanos = elapsed.getDeclaredMethod("nanos");
             time.setAccessible(true);

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
+import io.quorate.client.internal.net.PlainTextGuard;
 import io.quorate.v1.AccountsResponse;
 
 import java.util.List;
@@ -35,7 +36,7 @@ record AccountsCalls(KvClient client) {
             MethodDescriptor<Q, AccountsResponse> method,
             Q request,
             Function<AccountsResponse, T> reader) {
-        Optional<String> exposed = client.core.exposedEndpoint();
+        Optional<String> exposed = client.core.settings.exposedEndpoint();
         if (PlainTextGuard.hasSecret(method) && exposed.isPresent())
             throw KvException.invalid(exposed.get() + ": " + PlainTextGuard.RULE);
         return client.calls.request(CallKind.WRITE, method, request, reader).await();

@@ -39,7 +39,7 @@ public final class Auth {
     public AccountsResult enable(String rootPassword) {
         var request = EnableAuthRequest.newBuilder().setRootPassword(rootPassword).build();
         AccountsResult enabled = calls.change(AuthGrpc.getEnableMethod(), request);
-        calls.client().execute(calls.client().core.authenticator()::forgetToken);
+        calls.client().execute(calls.client().core.authenticator::forgetToken);
         return enabled;
     }
 

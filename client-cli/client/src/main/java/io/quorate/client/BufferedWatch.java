@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.route.RoutedCall;
+
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -171,7 +171,7 @@ final class CacheFeed {
         }
 
         void load() {
-            client.metrics().cacheLoaded();
+            client.calls.metrics().cacheLoaded();
             KvClient withLongTimeout =
                     client.withTimeoutNanos(Math.max(LOAD_NANOS, client.options().timeoutNanos()));
             call = withLongTimeout.calls.pages(RangeQuery.prefix(prefix), this);

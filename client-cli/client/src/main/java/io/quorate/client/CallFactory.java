@@ -4,14 +4,31 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
-import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Failure;
 import io.quorate.client.core.Reason;
-import io.quorate.client.core.Routing;
+import io.quorate.client.internal.call.BatchStream;
+import io.quorate.client.internal.call.BatchedCall;
+import io.quorate.client.internal.call.ClientContext;
+import io.quorate.client.internal.call.Failures.NotSentException;
+import io.quorate.client.internal.call.KvCall;
+import io.quorate.client.internal.call.KvMethod;
 import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.MemberRequest;
+import io.quorate.client.internal.call.PipelineStreams;
+import io.quorate.client.internal.call.Registration;
+import io.quorate.client.internal.call.ResponseHandler;
+import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.GroupRegistrations;
+import io.quorate.client.internal.route.RoutedCall;
+import io.quorate.client.internal.route.RoutingMode;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.MultiTxnResponse;
+import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
-import io.quorate.v1.RequestContext;
+import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UpdateRequest;
 
 import java.util.List;
@@ -29,6 +46,7 @@ import java.util.function.Function;
  */
 record CallFactory(
         ClientContext core,
+        ClientMetrics metrics,
         RequestOptions options,
         Optional<GroupRegistrations> registrations,
         Optional<PipelineStreams> pipeline) {
@@ -37,13 +55,16 @@ record CallFactory(
     private static final int SHARED_BYTES_MAX = 64 << 10;
 
     CallFactory through(PipelineStreams streams) {
-        return new CallFactory(core, options, registrations, Optional.of(streams));
+        return new CallFactory(core, metrics, options, registrations, Optional.of(streams));
+    }
+
+    CallFactory with(RequestOptions other, Optional<GroupRegistrations> registered) {
+        return new CallFactory(core, metrics, other, registered, pipeline);
     }
 
     /** A factory whose writes replace the values that a causal context has seen. */
     CallFactory replacing(KeyContext seen) {
-        if (seen.equals(KeyContext.NONE)) return this;
-        return new CallFactory(core, options.replacing(seen), registrations, pipeline);
+        return seen.equals(KeyContext.NONE) ? this : with(options.replacing(seen), registrations);
     }
 
     LoopTask put(Bytes key, Bytes value, Completion<? super PutResult> completion) {
@@ -52,21 +73,26 @@ record CallFactory(
 
     LoopTask put(
             Bytes key, Bytes value, KeyExpiry expiry, Completion<? super PutResult> completion) {
-        return write(
-                KvMethod.PUT, context -> Requests.put(context, key, value, expiry), completion);
+        PutRequest request = Requests.put(options.context(), key, value, expiry);
+        return keyCall(CallKind.WRITE, KvMethod.PUT, request, Wire::put, completion);
     }
 
     LoopTask get(Bytes key, Completion<? super GetResult> completion) {
-        return plain(readKind(), KvMethod.GET, context -> Requests.get(context, key), completion);
+        GetRequest request = Requests.get(options.context(), key);
+        return keyCall(readKind(), KvMethod.GET, request, Wire::get, completion);
     }
 
     LoopTask siblings(Bytes key, Completion<? super Siblings> completion) {
-        return plain(
-                readKind(), KvMethod.SIBLINGS, context -> Requests.get(context, key), completion);
+        GetRequest request = Requests.get(options.context(), key);
+        return keyCall(readKind(), KvMethod.GET, request, QuorumWire::siblings, completion);
     }
 
     LoopTask delete(Keys keys, Completion<? super DeleteResult> completion) {
-        return write(KvMethod.DELETE, context -> Requests.delete(context, keys), completion);
+        DeleteRequest request = Requests.delete(options.context(), keys);
+        var decoder = decoder(KvGrpc.getDeleteMethod(), Wire::delete, completion);
+        Function<GroupLeg, LoopTask> inRing =
+                leg -> new RingDelete(leg, request, options, decoder.completion);
+        return keyCall(CallKind.WRITE, KvMethod.DELETE, request, decoder, inRing);
     }
 
     LoopTask update(Bytes key, Update update, Completion<? super UpdateResult> completion) {
@@ -74,53 +100,39 @@ record CallFactory(
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "counters and sets take no exactly-once writes");
         UpdateRequest request = Requests.update(key, update);
-        Completion<? super UpdateResult> counting = counting(KvMethod.UPDATE.method(), completion);
+        var decoder = decoder(KvGrpc.getUpdateMethod(), QuorumWire::update, completion);
         Function<GroupLeg, LoopTask> maker =
                 leg ->
-                        RingCall.of(
-                                leg,
-                                CallKind.WRITE,
-                                KvMethod.UPDATE,
-                                options,
-                                context -> request.toBuilder().setContext(context).build(),
-                                leg.ending(counting));
-        return routed(RoutingMode.GUESSED, Optional.empty(), maker, counting);
+                        new RingCall<>(
+                                leg, CallKind.WRITE, KvMethod.UPDATE, request, options, decoder);
+        return routed(RoutingMode.GUESSED, Optional.empty(), maker, decoder);
     }
 
     LoopTask txn(Txn txn, Completion<? super TxnResult> completion) {
-        return write(KvMethod.TXN, context -> Requests.txn(context, txn), completion);
+        TxnRequest request = Requests.txn(options.context(), txn);
+        return keyCall(CallKind.WRITE, KvMethod.TXN, request, TxnWire::result, completion);
     }
 
     LoopTask txn(MultiTxn txn, Completion<? super MultiTxnResult> completion) {
-        MultiTxnRequest parts = Requests.multiTxn(txn);
         return new MultiTxnCall(
-                core,
-                options,
-                txn,
-                (inGroup, ending) ->
-                        new CallFactory(core, inGroup, registrations, Optional.empty())
-                                .atCoordinator(txn, parts, ending),
-                counting(KvGrpc.getMultiTxnMethod(), completion));
+                this, txn, metrics.counting(KvGrpc.getMultiTxnMethod(), completion));
     }
 
-    private LoopTask atCoordinator(
-            MultiTxn txn, MultiTxnRequest parts, Completion<MultiTxnResult> ending) {
-        CallKind kind = registrations.isPresent() ? CallKind.WRITE_ONCE : CallKind.WRITE;
-        Function<GroupLeg, LoopTask> maker =
-                leg -> {
-                    Optional<Registration.Numbered> numbered =
-                            leg.registration().map(its -> its.next(options.context()));
-                    RequestContext context =
-                            numbered.map(Registration.Numbered::context).orElse(options.context());
-                    return new UnaryCall<>(
-                            leg.group(),
-                            KvGrpc.getMultiTxnMethod(),
-                            parts.toBuilder().setContext(context).build(),
-                            leg.machine(kind),
-                            response -> new MultiTxnResult(txn, response),
-                            numbered.map(its -> its.<MultiTxnResult>ending(ending)).orElse(ending));
-                };
-        return routed(RoutingMode.KNOWN, registrations, maker, ending);
+    /** Creates the call of a transaction across keyspaces. The options name its coordinator. */
+    LoopTask atCoordinator(MultiTxnRequest parts, ResponseHandler<MultiTxnResponse> caller) {
+        return routed(
+                RoutingMode.KNOWN, registrations, leg -> multiTxn(leg, parts, caller), caller);
+    }
+
+    private LoopTask multiTxn(
+            GroupLeg leg, MultiTxnRequest parts, ResponseHandler<MultiTxnResponse> caller) {
+        var method = KvGrpc.getMultiTxnMethod();
+        var request = parts.toBuilder().setContext(options.context());
+        if (leg.registration().isEmpty())
+            return leg.call(CallKind.WRITE, method, request.build(), caller);
+        var numbered = leg.registration().get().next(options.context(), caller);
+        request.setContext(numbered.context());
+        return leg.call(CallKind.WRITE_ONCE, method, request.build(), numbered);
     }
 
     LoopTask range(RangeQuery query, Completion<? super RangeResult> completion) {
@@ -142,7 +154,8 @@ record CallFactory(
             BiFunction<RangePage, List<KeyValue>, T> result,
             Completion<? super T> completion) {
         var collector =
-                new RangeCollector<T>(result, counting(KvGrpc.getRangeMethod(), completion));
+                new RangeCollector<T>(
+                        result, metrics.counting(KvGrpc.getRangeMethod(), completion));
         LoopTask call = ranged(request, collector);
         collector.cancelledBy(call::cancelFromOutside);
         return call;
@@ -163,8 +176,11 @@ record CallFactory(
      */
     <C extends LoopTask> RoutedCall<C> streaming(
             Function<GroupLeg, C> maker, Consumer<KvException> failed) {
-        return new RoutedCall<>(
-                core, options, RoutingMode.GUESSED, Optional.empty(), maker, failed);
+        return lookedUp(
+                RoutingMode.GUESSED,
+                Optional.empty(),
+                maker,
+                why -> failed.accept(KvException.of(why)));
     }
 
     private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
@@ -172,83 +188,72 @@ record CallFactory(
         return request.toBuilder().setContext(options.inRing(leg.deadlineNanos())).build();
     }
 
-    private <Q extends MessageLite, R, T extends CallResult> LoopTask write(
-            KvMethod<Q, R, T> verb,
-            Function<RequestContext, Q> request,
+    private <Q extends MessageLite, R, T extends CallResult> LoopTask keyCall(
+            CallKind kind,
+            KvMethod<Q, R> verb,
+            Q request,
+            Function<R, T> reader,
             Completion<? super T> completion) {
-        if (registrations.isEmpty()) {
-            return plain(CallKind.WRITE, verb, request, completion);
-        }
-        boolean isDirect = isDirect();
-        if (!isDirect) {
-            var unused = request.apply(options.context()); // throws here, and not on the event loop
-        }
-        Completion<? super T> counting = counting(verb.method(), completion);
-        return routed(
-                isDirect,
-                RoutingMode.KNOWN,
-                registrations,
-                leg -> numbered(leg, verb, request, leg.ending(counting)),
-                counting);
+        ResponseDecoder<R, T> decoder = decoder(verb.method(), reader, completion);
+        Function<GroupLeg, LoopTask> inRing =
+                leg -> new RingCall<>(leg, kind, verb, request, options, decoder);
+        return keyCall(kind, verb, request, decoder, inRing);
     }
 
-    private <Q extends MessageLite, R, T extends CallResult> LoopTask numbered(
-            GroupLeg leg,
-            KvMethod<Q, R, T> verb,
-            Function<RequestContext, Q> request,
-            Completion<? super T> completion) {
-        Registration.Numbered numbered = leg.registration().orElseThrow().next(options.context());
+    /**
+     * Creates a put, get, delete or transaction in one keyspace.
+     *
+     * @param inRing creates the call instead if the keyspace turns out to be a quorum keyspace
+     */
+    private <Q extends MessageLite, R> LoopTask keyCall(
+            CallKind kind,
+            KvMethod<Q, R> verb,
+            Q request,
+            ResponseHandler<R> caller,
+            Function<GroupLeg, LoopTask> inRing) {
+        if (kind == CallKind.WRITE && registrations.isPresent())
+            return routed(
+                    RoutingMode.KNOWN,
+                    registrations,
+                    leg -> numbered(leg, verb, request, caller),
+                    caller);
+        Function<GroupLeg, LoopTask> maker =
+                leg ->
+                        pipeline.isEmpty() && leg.group().isRing()
+                                ? inRing.apply(leg)
+                                : inGroup(leg, kind, verb, request, leg.ending(caller));
+        // Like writes, pipelined reads wait for the group lookup and the exactly-once registration,
+        // so that they overtake no write.
+        return pipeline.isPresent()
+                ? routed(RoutingMode.KNOWN, registrations, maker, caller)
+                : routed(RoutingMode.GUESSED, Optional.empty(), maker, caller);
+    }
+
+    private <Q extends MessageLite, R> LoopTask numbered(
+            GroupLeg leg, KvMethod<Q, R> verb, Q request, ResponseHandler<R> caller) {
+        var numbered = leg.registration().orElseThrow().next(options.context(), leg.ending(caller));
         try {
-            Completion<T> ending = numbered.ending(completion);
-            return made(leg, CallKind.WRITE_ONCE, verb, request.apply(numbered.context()), ending);
+            Q withNumber = verb.withContext().apply(request, numbered.context());
+            return inGroup(leg, CallKind.WRITE_ONCE, verb, withNumber, numbered);
         } catch (RuntimeException | Error notMade) {
-            numbered.drop();
+            numbered.end();
             throw notMade;
         }
     }
 
-    private <Q extends MessageLite, R, T extends CallResult> LoopTask plain(
-            CallKind kind,
-            KvMethod<Q, R, T> verb,
-            Function<RequestContext, Q> requests,
-            Completion<? super T> completion) {
-        Q request = requests.apply(options.context());
-        Completion<? super T> counting = counting(verb.method(), completion);
-        Function<GroupLeg, LoopTask> maker =
-                leg -> {
-                    var ending = leg.ending(counting);
-                    if (pipeline.isPresent() || !leg.group().isRing()) {
-                        return made(leg, kind, verb, request, ending);
-                    }
-                    return verb.inRing().create(leg, kind, verb, options, requests, ending);
-                };
-        // Like writes, pipelined reads wait for the group lookup and the exactly-once registration,
-        // so that they overtake no write.
-        return pipeline.isPresent()
-                ? routed(RoutingMode.KNOWN, registrations, maker, counting)
-                : routed(RoutingMode.GUESSED, Optional.empty(), maker, counting);
-    }
-
-    private <Q extends MessageLite, R, T extends CallResult> LoopTask made(
+    private <Q extends MessageLite, R> LoopTask inGroup(
             GroupLeg leg,
             CallKind kind,
-            KvMethod<Q, R, T> verb,
+            KvMethod<Q, R> verb,
             Q request,
-            Completion<? super T> ending) {
-        long deadline = leg.deadlineNanos();
+            ResponseHandler<R> caller) {
         if (pipeline.isPresent()) {
-            return new BatchedCall<>(
-                    core, pipeline.get().of(leg), kind, verb, request, deadline, ending);
+            BatchStream stream = pipeline.get().of(leg.group(), leg.turn());
+            return new BatchedCall<>(stream, kind, verb, request, leg.deadlineNanos(), caller);
         }
         return mayShare(options, request)
-                ? new KvCall<>(leg.group(), kind, verb, request, deadline, ending)
-                : new UnaryCall<>(
-                        leg.group(),
-                        verb.method(),
-                        request,
-                        leg.machine(kind),
-                        verb.reader(),
-                        ending);
+                ? new KvCall<>(leg.group(), kind, verb, request, leg.deadlineNanos(), caller)
+                : leg.call(kind, verb.method(), request, caller);
     }
 
     /**
@@ -266,32 +271,26 @@ record CallFactory(
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> askOne(
             String address, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         HostPort.parse(address);
+        CallFactory given = with(options.withGroup(options.groupOrFirst()), Optional.empty());
         return new PreparedCall<>(
-                core, completion -> askOne(address, method, request, reader, completion));
+                core,
+                end -> given.toMember(address, method, request, decoder(method, reader, end)));
     }
 
-    private <Q extends MessageLite, R, T extends CallResult> LoopTask askOne(
-            String address,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Function<R, T> reader,
-            Completion<T> completion) {
-        Completion<? super T> counting = counting(method, completion);
+    private <Q extends MessageLite, R> LoopTask toMember(
+            String address, MethodDescriptor<Q, R> method, Q request, ResponseHandler<R> caller) {
+        String member = options.member();
         Function<GroupLeg, LoopTask> maker =
-                leg -> {
-                    var target = new MemberLinks.Target(options.member(), endpoint(address));
-                    return new MemberRequest<>(leg, target, method, request, reader, counting);
-                };
-        RequestOptions given = options.withGroup(options.groupOrFirst());
-        return new RoutedCall<>(
-                core, given, RoutingMode.KNOWN, Optional.empty(), maker, counting::failed);
-    }
-
-    private Endpoint endpoint(String address) {
-        return core.routing()
-                .endpointOf(address)
-                .orElseThrow(
-                        () -> KvException.invalid("more addresses than " + Routing.ADDRESSES_MAX));
+                leg ->
+                        new MemberRequest<>(
+                                leg.group(),
+                                leg.deadlineNanos(),
+                                member,
+                                address,
+                                method,
+                                request,
+                                caller);
+        return lookedUp(RoutingMode.KNOWN, Optional.empty(), maker, caller::failed);
     }
 
     /** Prepares a unary request that names its keyspace. */
@@ -308,41 +307,30 @@ record CallFactory(
             Q request,
             Function<R, T> reader) {
         return new PreparedCall<>(
-                core,
-                completion -> {
-                    Completion<? super T> counting = counting(method, completion);
-                    Function<GroupLeg, LoopTask> maker =
-                            leg ->
-                                    new UnaryCall<>(
-                                            leg.group(),
-                                            method,
-                                            request,
-                                            leg.machine(kind),
-                                            reader,
-                                            leg.ending(counting));
-                    return routed(mode, Optional.empty(), maker, counting);
-                });
+                core, end -> unary(mode, kind, method, request, decoder(method, reader, end)));
+    }
+
+    private <Q extends MessageLite, R> LoopTask unary(
+            RoutingMode mode,
+            CallKind kind,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            ResponseHandler<R> caller) {
+        Function<GroupLeg, LoopTask> maker =
+                leg -> leg.call(kind, method, request, leg.ending(caller));
+        return routed(mode, Optional.empty(), maker, caller);
     }
 
     /** Sends a request that is safe to retry and exempt from the limit on outstanding calls. */
     <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> background(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        core.execute(core::markUsed);
-        return CallFutures.start(
-                completion -> {
-                    Completion<? super T> counting = counting(method, completion);
-                    Function<GroupLeg, LoopTask> maker =
-                            leg ->
-                                    new UnaryCall<>(
-                                                    leg.group(),
-                                                    method,
-                                                    request,
-                                                    leg.machine(CallKind.WRITE_ONCE),
-                                                    reader,
-                                                    counting)
-                                            .asBackground();
-                    return routed(RoutingMode.KNOWN, Optional.empty(), maker, counting);
-                });
+        core.loop.execute(core::markUsed);
+        var future = new CallFutures.CallFuture<T>();
+        ResponseHandler<R> caller = decoder(method, reader, future);
+        Function<GroupLeg, LoopTask> maker =
+                leg -> leg.call(CallKind.WRITE_ONCE, method, request, caller).asBackground();
+        future.begin(routed(RoutingMode.KNOWN, Optional.empty(), maker, caller));
+        return future;
     }
 
     /**
@@ -352,67 +340,65 @@ record CallFactory(
     PreparedCall<Integer> reach(RoutingMode mode, Optional<GroupRegistrations> with) {
         return new PreparedCall<>(
                 core,
-                reached ->
-                        new RoutedCall<>(
-                                core,
-                                options,
+                end ->
+                        lookedUp(
                                 mode,
                                 with,
-                                leg -> new Reached(leg.group(), reached),
-                                reached::failed));
+                                leg -> new Reached(core, leg.group().number, end),
+                                why -> end.failed(KvException.of(why))));
     }
 
-    private record Reached(GroupContext group, Completion<Integer> caller) implements LoopTask {
-
-        @Override
-        public void begin() {
-            group.core().execute(this);
-        }
+    /** A call that sends nothing, and only reports the group that it was routed to. */
+    private record Reached(ClientContext core, int group, Completion<Integer> caller)
+            implements LoopTask {
 
         @Override
         public void run() {
-            caller.succeeded(group.number());
+            caller.succeeded(group);
         }
 
         @Override
-        public void cancelFromOutside() {}
+        public void cancel() {}
     }
 
-    private <T> Completion<? super T> counting(
-            MethodDescriptor<?, ?> method, Completion<? super T> completion) {
-        return core.metrics().counting(method, completion);
+    /** A decoder that also counts its call in the metrics. */
+    private <R, T extends CallResult> ResponseDecoder<R, T> decoder(
+            MethodDescriptor<?, R> method,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        return new ResponseDecoder<>(reader, metrics.<T>counting(method, completion));
     }
 
     /**
-     * Whether a call can be sent at once, without a lookup of its group or an exactly-once
-     * registration.
+     * Creates a call at once if it needs no lookup of its group and no exactly-once registration.
      */
-    private boolean isDirect() {
-        return options.group().orElse(0) == Groups.FIRST
-                && (registrations.isEmpty() || registrations.get().isInFirst());
-    }
-
     private LoopTask routed(
             RoutingMode mode,
             Optional<GroupRegistrations> with,
             Function<GroupLeg, LoopTask> maker,
-            Completion<?> caller) {
-        return routed(isDirect(), mode, with, maker, caller);
-    }
-
-    private LoopTask routed(
-            boolean isDirect,
-            RoutingMode mode,
-            Optional<GroupRegistrations> with,
-            Function<GroupLeg, LoopTask> maker,
-            Completion<?> caller) {
-        if (!isDirect) return new RoutedCall<>(core, options, mode, with, maker, caller::failed);
+            ResponseHandler<?> caller) {
+        boolean isDirect =
+                options.group().orElse(0) == Groups.FIRST
+                        && (registrations.isEmpty() || registrations.get().isInFirst());
+        if (!isDirect) return lookedUp(mode, with, maker, caller::failed);
         long deadline = System.nanoTime() + options.timeoutNanos();
-        return maker.apply(
-                new GroupLeg.Only(
-                        core.routes().first(),
-                        with.flatMap(GroupRegistrations::inFirst),
-                        deadline));
+        Optional<Registration> registration = with.flatMap(GroupRegistrations::inFirst);
+        try {
+            return maker.apply(
+                    new GroupLeg(core.routes.first, registration, deadline, Optional.empty()));
+        } catch (NotSentException notSent) {
+            throw KvException.of(notSent.failure);
+        }
+    }
+
+    private <C extends LoopTask> RoutedCall<C> lookedUp(
+            RoutingMode mode,
+            Optional<GroupRegistrations> with,
+            Function<GroupLeg, C> maker,
+            Consumer<Failure> failed) {
+        long deadline = System.nanoTime() + options.timeoutNanos();
+        return new RoutedCall<>(
+                core, options.keyspace(), options.group(), deadline, mode, with, maker, failed);
     }
 
     private CallKind readKind() {

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.client.core.Outcome;
+
+import java.util.Optional;
 
 /**
  * Counts what a client does, for {@link KvClient.Builder#metrics}. This class refers to no metrics
@@ -16,6 +19,9 @@ public abstract sealed class ClientMetrics permits MicrometerMetrics, ClientMetr
             MethodDescriptor<?, ?> method, Completion<? super T> completion) {
         return completion;
     }
+
+    /** Records the duration of a call. Its {@code failure} is empty if it has succeeded. */
+    void callEnded(MethodDescriptor<?, ?> method, Optional<Outcome> failure, long begunNanos) {}
 
     /** Counts a connection that replaces an earlier one. */
     void reconnected() {}

@@ -1,9 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.client.core.Failure;
-import io.quorate.client.core.LeaderHint;
-import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.Failures;
 
 /**
  * A get found several values of a key in a quorum keyspace. Merge them, and put the result with
@@ -17,11 +15,8 @@ public final class ConflictException extends NotDoneException {
 
     ConflictException(Siblings siblings) {
         super(
-                new Failure(
-                        Outcome.NOT_DONE,
-                        Reason.CONFLICT,
-                        "the key has " + siblings.values().size() + " values",
-                        LeaderHint.NONE));
+                Failures.notDone(
+                        Reason.CONFLICT, "the key has " + siblings.values().size() + " values"));
         this.siblings = siblings;
         setRingHeader(siblings.header());
     }

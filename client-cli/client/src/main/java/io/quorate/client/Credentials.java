@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.net.ClientSettings.Login;
 import io.quorate.wire.SecretFile;
 
 import java.nio.file.Path;
@@ -18,12 +19,10 @@ public final class Credentials {
     /** The syntax of an API key: printable ASCII without spaces, as a header requires. */
     private static final Pattern API_KEY = Pattern.compile("[!-~]+");
 
-    private final Optional<String> user;
-    private final String secret;
+    final Login login;
 
     private Credentials(Optional<String> user, String secret) {
-        this.user = user;
-        this.secret = secret;
+        this.login = new Login(user, secret);
     }
 
     /**
@@ -83,17 +82,8 @@ public final class Credentials {
         throw new IllegalArgumentException(what + " has 1 to " + SECRET_BYTES_MAX + " bytes");
     }
 
-    /** Whose password it is. Empty for an API key. */
-    Optional<String> user() {
-        return user;
-    }
-
-    String secret() {
-        return secret;
-    }
-
     @Override
     public String toString() {
-        return user.map(name -> "the password of " + name).orElse("an API key");
+        return login.toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.CompareDigestsRequest;
 import io.quorate.v1.CompareDigestsResponse;
 import io.quorate.v1.DigestsGrpc;

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Floors;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.GroupsGrpc;
 import io.quorate.v1.ListGroupsRequest;
 import io.quorate.v1.ListGroupsResponse;

@@ -58,7 +58,7 @@ public final class HeldLease implements AutoCloseable {
      */
     @Override
     public void close() {
-        client.core.checkNotOnLoop();
+        client.core.loop.checkNotOnLoop();
         if (client.isClosed()) return; // and has released it
         try {
             lease.release().get();

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.SkipRevisionsRequest;

@@ -1,10 +1,9 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.net.EndpointAddress;
 import io.quorate.wire.Address;
-import io.quorate.wire.IpLiteral;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,15 +15,13 @@ import java.util.stream.Stream;
  */
 public record HostPort(String host, int port) {
 
-    private static final Pattern NUMERIC = Pattern.compile("[0-9.]+");
-
     /**
      * Reads {@code host:port} or {@code [ipv6]:port}.
      *
      * @throws IllegalArgumentException if it is neither; the message says why
      */
     public static HostPort parse(String text) {
-        Address address = dialled(text);
+        Address address = EndpointAddress.parse(text);
         return new HostPort(text.substring(0, text.lastIndexOf(':')), address.port());
     }
 
@@ -41,27 +38,6 @@ public record HostPort(String host, int port) {
                         .collect(Collectors.toUnmodifiableList());
         each.forEach(HostPort::parse);
         return each;
-    }
-
-    /**
-     * Reads an address that the client can connect to. Like other tools, it accepts a short IPv4
-     * address such as 127.1, and writes it in full, because addresses identify members.
-     *
-     * @throws IllegalArgumentException if nobody can dial it; the message says why
-     */
-    static Address dialled(String text) {
-        int colon = text.lastIndexOf(':');
-        boolean isNumeric = colon > 0 && NUMERIC.matcher(text.substring(0, colon)).matches();
-        return Address.parse(isNumeric ? whole(text, colon) : text);
-    }
-
-    private static String whole(String text, int colon) {
-        try {
-            String host = IpLiteral.parse(text.substring(0, colon)).getHostAddress();
-            return host + text.substring(colon);
-        } catch (IllegalArgumentException none) {
-            return text;
-        }
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.Routes;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
@@ -158,7 +160,7 @@ public final class Keyspaces {
                         .setGroup(keyspace.group())
                         .setQuorum(keyspace.ring().isPresent())
                         .build();
-        client.execute(() -> client.core.routes().learn(route));
+        client.execute(() -> client.core.routes.learn(route));
         return made;
     }
 
@@ -218,7 +220,7 @@ public final class Keyspaces {
 
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
         KeyspaceResult deleted = change(name, KeyspacesGrpc.getDeleteMethod(), request);
-        client.execute(() -> client.core.routes().deleted(name));
+        client.execute(() -> client.core.routes.deleted(name));
         return deleted;
     }
 
@@ -306,7 +308,7 @@ public final class Keyspaces {
                 keyspace.getLimits().getKeysMax(),
                 keyspace.getLimits().getBytesMax(),
                 keyspace.getLimits().getValueBytesMax(),
-                Wire.group(keyspace.getGroup()),
+                Routes.groupNumber(keyspace.getGroup()),
                 keyspace.hasRing()
                         ? Optional.of(QuorumWire.ring(keyspace.getRing()))
                         : Optional.empty());

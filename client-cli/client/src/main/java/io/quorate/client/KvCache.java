@@ -77,7 +77,7 @@ public final class KvCache implements AutoCloseable {
         var keys = new CachedKeys(staleness);
         Session session = client.session();
         var feed = new CacheFeed(latest, prefix, staleness, bytesMax, keys, session);
-        client.core.execute(feed::renew);
+        client.core.loop.execute(feed::renew);
         var range = new Keys.Range(prefix, prefix.prefixEnd());
         return new KvCache(
                 new Shared(latest, range, keys, feed, new LongAdder(), new LongAdder()),
@@ -147,7 +147,7 @@ public final class KvCache implements AutoCloseable {
                         && session.floorOf(cached.get().header()).orElse(Long.MAX_VALUE)
                                 <= cached.get().header().revision();
         (isHit ? shared.hits() : shared.misses()).increment();
-        shared.client().metrics().cacheRead(isHit);
+        shared.client().calls.metrics().cacheRead(isHit);
         if (isHit) {
             session.hasReadCached(cached.get().header());
             return cached.get();
@@ -216,6 +216,6 @@ public final class KvCache implements AutoCloseable {
     public void close() {
         if (isView) return;
         shared.keys().close();
-        shared.client().core.execute(shared.feed()::close);
+        shared.client().core.loop.execute(shared.feed()::close);
     }
 }

@@ -1,11 +1,17 @@
 package io.quorate.client;
 
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.Authenticator;
+import io.quorate.client.internal.call.ClientContext;
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.net.CacheBypassingResolver;
+import io.quorate.client.internal.net.ClientSettings;
 import io.quorate.client.internal.net.HostNames;
+import io.quorate.client.internal.route.GroupRegistrations;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
 
@@ -37,19 +43,18 @@ public final class KvClient implements Kv, AutoCloseable {
     final ClientContext core;
     final CallFactory calls;
     private final RequestOptions options;
-    private final Optional<GroupRegistrations> registrations;
+
+    /** The leases that end with this client. */
+    final HeldLeases heldLeases;
+
     private final boolean isDerived;
 
-    private KvClient(
-            ClientContext core,
-            RequestOptions options,
-            Optional<GroupRegistrations> registrations,
-            boolean isDerived) {
-        this.core = core;
-        this.calls = new CallFactory(core, options, registrations, Optional.empty());
+    private KvClient(CallFactory calls, HeldLeases heldLeases, boolean isDerived) {
+        this.core = calls.core();
+        this.calls = calls;
+        this.options = calls.options();
+        this.heldLeases = heldLeases;
         this.isDerived = isDerived;
-        this.options = options;
-        this.registrations = registrations;
     }
 
     /**
@@ -272,7 +277,7 @@ public final class KvClient implements Kv, AutoCloseable {
      * Closing it does nothing.
      */
     public KvClient with(RequestOptions other) {
-        return new KvClient(core, other, registrations, true);
+        return new KvClient(calls.with(other, calls.registrations()), heldLeases, true);
     }
 
     /**
@@ -293,7 +298,7 @@ public final class KvClient implements Kv, AutoCloseable {
             // Tolerate a missing keyspace: it may be created later, and the first write registers.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
         }
-        return new KvClient(core, options, enrolled, true);
+        return new KvClient(calls.with(options, enrolled), heldLeases, true);
     }
 
     /** Starts a new session with all guarantees. It ends when this client is closed. */
@@ -311,7 +316,7 @@ public final class KvClient implements Kv, AutoCloseable {
      * begun, or has failed to begin within the timeout. Close the watch after use.
      */
     public Watch watch(WatchQuery query) {
-        core.checkNotOnLoop();
+        core.loop.checkNotOnLoop();
         Watch watch = new Watch().begin(sink -> WatchCall.of(this, query, sink));
         if (query.fromRevision() == 0) watch.awaitBegin();
         return watch;
@@ -483,9 +488,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     /** A view of this client with another timeout, clamped to the allowed range. */
     KvClient withTimeoutNanos(long nanos) {
-        long atLeast = Math.max(RequestOptions.TIMEOUT_MIN.toNanos(), nanos);
-        long limit = Math.min(RequestOptions.TIMEOUT_MAX.toNanos(), atLeast);
-        return with(options.withTimeout(Duration.ofNanos(limit)));
+        return with(options.withTimeoutNanos(nanos));
     }
 
     /** Compares the members' states. */
@@ -500,7 +503,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     /** Runs a task on the client's event loop, where completions run too; it must not block. */
     public void execute(Runnable task) {
-        core.execute(task);
+        core.loop.execute(task);
     }
 
     /**
@@ -514,9 +517,9 @@ public final class KvClient implements Kv, AutoCloseable {
     @Override
     public void close() {
         if (isDerived || core.isClosed()) return;
-        CompletableFuture<Void> released = core.heldLeases().releaseAll();
-        if (core.isOnLoop()) {
-            CallFutures.then(released, (all, why) -> core.execute(core::close));
+        CompletableFuture<Void> released = heldLeases.releaseAll();
+        if (core.loop.isOnLoop()) {
+            CallFutures.then(released, (all, why) -> core.loop.execute(core::close));
             return;
         }
         CallFutures.result(released);
@@ -541,9 +544,9 @@ public final class KvClient implements Kv, AutoCloseable {
             Completion<? super T> completion, Function<Completion<T>, LoopTask> call) {
         Completion<T> guarded = new CallFutures.Guarded<>(completion);
         try {
-            core.execute(call.apply(guarded));
+            core.loop.execute(call.apply(guarded));
         } catch (KvException notSent) {
-            core.execute(() -> guarded.failed(notSent));
+            core.loop.execute(() -> guarded.failed(notSent));
         }
     }
 
@@ -553,22 +556,13 @@ public final class KvClient implements Kv, AutoCloseable {
 
     /** Makes a call and waits for its result. Throws instead if called on the event loop. */
     <T> T await(Supplier<CompletableFuture<T>> call) {
-        core.checkNotOnLoop();
+        core.loop.checkNotOnLoop();
         return CallFutures.result(call.get());
     }
 
     /** Runs a task on the client's event loop, later; never if it is closed by then. */
     void schedule(long nanos, Runnable task) {
-        core.schedule(nanos, task);
-    }
-
-    /** The leases that end with this client. */
-    HeldLeases heldLeases() {
-        return core.heldLeases();
-    }
-
-    ClientMetrics metrics() {
-        return core.metrics();
+        core.loop.schedule(nanos, task);
     }
 
     boolean isClosed() {
@@ -586,9 +580,9 @@ public final class KvClient implements Kv, AutoCloseable {
         private Optional<Executor> executor = Optional.empty();
         private ClientMetrics metrics = new ClientMetrics.None();
         private List<ClientInterceptor> interceptors = List.of();
-        private Optional<Credentials> credentials = Optional.empty();
+        private Optional<ClientSettings.Login> login = Optional.empty();
         private Optional<Authenticator> tokenSource = Optional.empty();
-        private Optional<Tls> tls = Optional.empty();
+        private Optional<ChannelCredentials> tls = Optional.empty();
         private HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
         private Builder() {}
@@ -607,7 +601,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
         /** Encrypts all connections; plain text if not set. */
         public Builder tls(Tls tls) {
-            this.tls = Optional.of(tls);
+            this.tls = Optional.of(tls.channelCredentials());
             return this;
         }
 
@@ -616,7 +610,7 @@ public final class KvClient implements Kv, AutoCloseable {
          * client's certificate, or else {@code anonymous}.
          */
         public Builder credentials(Credentials ofUser) {
-            credentials = Optional.of(ofUser);
+            login = Optional.of(ofUser.login);
             tokenSource = Optional.empty();
             return this;
         }
@@ -626,9 +620,9 @@ public final class KvClient implements Kv, AutoCloseable {
          * time of {@link #build}, the new one begins with its token, and waits for no sign-in.
          */
         public Builder securityOf(KvClient other) {
-            tls = other.core.tls();
-            credentials = other.core.credentials();
-            tokenSource = Optional.of(other.core.authenticator());
+            tls = other.core.settings.tls();
+            login = other.core.settings.login();
+            tokenSource = Optional.of(other.core.authenticator);
             return this;
         }
 
@@ -700,20 +694,23 @@ public final class KvClient implements Kv, AutoCloseable {
          *     on loopback
          */
         public KvClient build() {
-            var core =
-                    new ClientContext(
+            var settings =
+                    new ClientSettings(
                             endpoints,
-                            transport,
-                            outstandingMax,
-                            batching,
-                            executor,
+                            transport.ioHandler(),
+                            transport::socket,
                             hostNames,
                             tls,
-                            credentials,
-                            tokenSource.flatMap(Authenticator::token),
-                            metrics,
-                            interceptors);
-            return new KvClient(core, options, Optional.empty(), false);
+                            login,
+                            interceptors,
+                            executor,
+                            outstandingMax,
+                            batching::isWorthwhile,
+                            metrics::callEnded,
+                            metrics::reconnected);
+            var core = new ClientContext(settings, tokenSource.flatMap(Authenticator::token));
+            var calls = new CallFactory(core, metrics, options, Optional.empty(), Optional.empty());
+            return new KvClient(calls, new HeldLeases(), false);
         }
     }
 }

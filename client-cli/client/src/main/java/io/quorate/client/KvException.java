@@ -5,6 +5,7 @@ import io.quorate.client.core.Floors;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.Failures;
 
 import java.util.Optional;
 
@@ -26,7 +27,7 @@ public abstract sealed class KvException extends RuntimeException
     private transient Header ofRing;
 
     KvException(Failure failure) {
-        super(message(failure));
+        super(Failures.describe(failure));
         this.outcome = failure.outcome();
         this.reason = failure.reason();
         this.facts = failure.message();
@@ -53,19 +54,7 @@ public abstract sealed class KvException extends RuntimeException
 
     /** The exception for a call that the client itself rejected, without sending anything. */
     static KvException notDone(Reason reason, String message) {
-        return new NotDoneException(
-                new Failure(Outcome.NOT_DONE, reason, message, LeaderHint.NONE));
-    }
-
-    private static String message(Failure failure) {
-        String facts = failure.message().isEmpty() ? "" : ": " + failure.message();
-        return switch (failure.outcome()) {
-                    case NOT_DONE -> "not done, ";
-                    case DONE -> "done, but ";
-                    case UNKNOWN -> "outcome unknown, ";
-                }
-                + failure.reason()
-                + facts;
+        return new NotDoneException(Failures.notDone(reason, message));
     }
 
     /** Gives this exception the stack of the calling thread instead of the event loop's. */
@@ -90,11 +79,6 @@ public abstract sealed class KvException extends RuntimeException
      */
     public boolean isRetryable() {
         return outcome == Outcome.NOT_DONE && reason.mayPass();
-    }
-
-    /** The failure of an operation that was never sent because this call failed before it. */
-    final KvException ofUnsent() {
-        return of(new Failure(Outcome.NOT_DONE, reason, facts, leader()));
     }
 
     /** The error's details in one line, without the outcome and the reason. */

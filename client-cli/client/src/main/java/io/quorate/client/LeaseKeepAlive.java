@@ -3,7 +3,7 @@ package io.quorate.client;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.Log;
-import io.quorate.client.internal.call.SuspendAwareClock;
+import io.quorate.client.internal.loop.SuspendAwareClock;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.RevokeLeaseRequest;
@@ -93,7 +93,7 @@ final class LeaseKeepAlive {
 
     private LeaseKeepAlive held(long sentNanos) {
         renewedAt(sentNanos);
-        client.heldLeases().add(this);
+        client.heldLeases.add(this);
         return this;
     }
 
@@ -172,10 +172,10 @@ final class LeaseKeepAlive {
     }
 
     private void lose(String why) {
-        client.heldLeases().remove(this);
+        client.heldLeases.remove(this);
         if (isReleased || lost.isDone()) return;
         Log.warn(purpose + " is lost: " + why);
-        client.metrics().leaseLost(); // before the holder is notified
+        client.calls.metrics().leaseLost(); // before the holder is notified
         lost.complete(lost(why));
     }
 
@@ -200,7 +200,7 @@ final class LeaseKeepAlive {
                 .background(LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
                 .handle(
                         (revoked, failure) -> {
-                            client.heldLeases().remove(this);
+                            client.heldLeases.remove(this);
                             if (failure == null || isGone(reason(failure))) return null;
                             throw new CompletionException(reason(failure));
                         });

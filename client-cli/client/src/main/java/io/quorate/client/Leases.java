@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeasesGrpc;

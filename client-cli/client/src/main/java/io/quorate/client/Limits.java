@@ -27,11 +27,5 @@ public final class Limits {
      */
     public static final long OWN_LEASE_MIN = 1L << 62;
 
-    /**
-     * The longest request, in bytes: the largest value, plus room for its key and the request's
-     * other fields.
-     */
-    static final int REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 64 * 1024;
-
     private Limits() {}
 }

@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.Log;
-import io.quorate.client.internal.call.SerialExecutor;
+import io.quorate.client.internal.loop.SerialExecutor;
 
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

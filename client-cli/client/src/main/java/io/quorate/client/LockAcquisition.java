@@ -92,7 +92,7 @@ final class LockAcquisition {
 
     /** Acquires a lock, blocking. Interrupting the thread aborts the acquisition. */
     static Optional<HeldLock> acquire(KvClient client, Spec spec) {
-        client.core.checkNotOnLoop();
+        client.core.loop.checkNotOnLoop();
         var acquisition = new LockAcquisition(client, spec);
         acquisition.begin();
         return CallFutures.uninterruptibly(acquisition::ended, acquisition::giveUp);

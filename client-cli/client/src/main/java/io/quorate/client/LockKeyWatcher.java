@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.route.RoutedCall;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Guarantee;
+import io.quorate.client.internal.call.MemberLinks;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MaintenanceGrpc;

@@ -4,10 +4,12 @@ import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.quorate.client.core.Outcome;
 import io.quorate.client.internal.Log;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,9 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class MicrometerMetrics extends ClientMetrics {
 
-    private static final String OK = "ok";
-
-    private record Kind(MethodDescriptor<?, ?> method, String outcome) {}
+    private record Kind(MethodDescriptor<?, ?> method, Optional<Outcome> failure) {}
 
     private final MeterRegistry registry;
     private final Map<Kind, Timer> calls = new ConcurrentHashMap<>();
@@ -76,22 +76,23 @@ public final class MicrometerMetrics extends ClientMetrics {
         return new Completion<T>() {
             @Override
             public void succeeded(T result) {
-                ended(method, OK, begunNanos);
+                callEnded(method, Optional.empty(), begunNanos);
                 completion.succeeded(result);
             }
 
             @Override
             public void failed(KvException why) {
-                ended(method, why.outcome().name().toLowerCase(Locale.ROOT), begunNanos);
+                callEnded(method, Optional.of(why.outcome()), begunNanos);
                 completion.failed(why);
             }
         };
     }
 
-    private void ended(MethodDescriptor<?, ?> method, String outcome, long begunNanos) {
+    @Override
+    void callEnded(MethodDescriptor<?, ?> method, Optional<Outcome> failure, long begunNanos) {
         long nanos = System.nanoTime() - begunNanos;
         try {
-            calls.computeIfAbsent(new Kind(method, outcome), this::timer)
+            calls.computeIfAbsent(new Kind(method, failure), this::timer)
                     .record(nanos, TimeUnit.NANOSECONDS);
         } catch (RuntimeException | Error thrown) {
             if (!hasWarned.getAndSet(true)) Log.warn("The registry could not time a call", thrown);
@@ -102,7 +103,9 @@ public final class MicrometerMetrics extends ClientMetrics {
         return Timer.builder("quorate.client.calls")
                 .description("Calls from their beginning to their result")
                 .tag("verb", verb(kind.method()))
-                .tag("outcome", kind.outcome())
+                .tag(
+                        "outcome",
+                        kind.failure().map(Outcome::name).orElse("ok").toLowerCase(Locale.ROOT))
                 .register(registry);
     }
 

@@ -1,10 +1,13 @@
 package io.quorate.client;
 
+import io.quorate.client.core.Failure;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
-import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.CallerTask;
+import io.quorate.client.internal.call.Failures;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.MultiTxnResponse;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,38 +22,29 @@ import java.util.function.Consumer;
  */
 final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult> {
 
-    /** Makes the call within one group. */
-    interface Maker {
-        LoopTask make(RequestOptions inGroup, Completion<MultiTxnResult> ending);
-    }
-
-    private final RequestOptions options;
+    private final CallFactory calls;
+    private final MultiTxn txn;
+    private final MultiTxnRequest request;
     private final List<String> keyspaces;
-    private final Maker maker;
     private final Completion<? super MultiTxnResult> caller;
     private final long deadlineNanos;
     private final Map<String, Integer> groups = new HashMap<>();
-    private Runnable cancelStep = () -> {};
     private boolean mayRepeat = true;
 
-    MultiTxnCall(
-            ClientContext core,
-            RequestOptions options,
-            MultiTxn txn,
-            Maker maker,
-            Completion<? super MultiTxnResult> caller) {
-        super(core);
-        this.options = options;
+    MultiTxnCall(CallFactory calls, MultiTxn txn, Completion<? super MultiTxnResult> caller) {
+        super(calls.core());
+        this.calls = calls;
+        this.txn = txn;
+        this.request = Requests.multiTxn(txn);
         this.keyspaces = txn.parts().stream().map(MultiTxn.Part::keyspace).toList();
-        this.maker = maker;
         this.caller = caller;
-        this.deadlineNanos = System.nanoTime() + options.timeoutNanos();
+        this.deadlineNanos = System.nanoTime() + calls.options().timeoutNanos();
     }
 
     @Override
     public void run() {
         if (core.isClosed()) {
-            caller.failed(KvException.of(Call.CLIENT_IS_CLOSED));
+            caller.failed(KvException.of(Failures.CLIENT_IS_CLOSED));
             return;
         }
         for (String keyspace : keyspaces) {
@@ -58,7 +52,7 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
             Optional<Integer> known =
                     keyspace.equals("default")
                             ? Optional.of(Groups.FIRST)
-                            : core.routes().known(keyspace);
+                            : core.routes.known(keyspace);
             if (known.isEmpty()) {
                 lookUp(keyspace);
                 return;
@@ -74,10 +68,8 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
                     groups.put(keyspace, group);
                     run();
                 };
-        SharedLookup<Integer>.Waiter waiter =
-                core.routes().of(keyspace).new Waiter(deadlineNanos, found, caller::failed);
-        cancelStep = waiter::cancel;
-        waiter.begin();
+        Consumer<Failure> failed = why -> caller.failed(KvException.of(why));
+        await(core.routes.of(keyspace), deadlineNanos, found, failed);
     }
 
     /**
@@ -86,17 +78,15 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
      */
     private void send() {
         boolean hasRing =
-                groups.values().stream().anyMatch(group -> core.routes().group(group).isRing());
+                groups.values().stream().anyMatch(group -> core.routes.group(group).isRing());
         int coordinator = hasRing ? Groups.FIRST : Collections.min(groups.values());
-        long leftNanos =
-                Math.max(RequestOptions.TIMEOUT_MIN.toNanos(), deadlineNanos - System.nanoTime());
+        RequestOptions there = calls.options().withGroup(coordinator);
+        there = there.withTimeoutNanos(deadlineNanos - System.nanoTime());
+        var decoder =
+                new ResponseDecoder<MultiTxnResponse, MultiTxnResult>(
+                        response -> new MultiTxnResult(txn, response), this);
         try {
-            LoopTask call =
-                    maker.make(
-                            options.withGroup(coordinator).withTimeout(Duration.ofNanos(leftNanos)),
-                            this);
-            cancelStep = call::cancelFromOutside;
-            call.run();
+            start(calls.with(there, calls.registrations()).atCoordinator(request, decoder));
         } catch (KvException notSent) {
             caller.failed(notSent);
         }
@@ -111,19 +101,13 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
     public void failed(KvException why) {
         boolean mayBeOld =
                 why.reason() == Reason.KEYSPACE_NOT_FOUND || why.reason() == Reason.UNSUPPORTED;
-        if (mayBeOld) keyspaces.forEach(keyspace -> core.routes().of(keyspace).invalidate());
-        if (!mayBeOld || !mayRepeat || why.outcome() != Outcome.NOT_DONE) {
+        if (mayBeOld) keyspaces.forEach(keyspace -> core.routes.of(keyspace).invalidate());
+        if (!mayBeOld || !mayRepeat || isCancelled || why.outcome() != Outcome.NOT_DONE) {
             caller.failed(why);
             return;
         }
         mayRepeat = false;
         groups.clear();
         run();
-    }
-
-    @Override
-    void cancel() {
-        mayRepeat = false;
-        cancelStep.run();
     }
 }

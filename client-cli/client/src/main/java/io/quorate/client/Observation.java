@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.route.RoutedCall;
 
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +35,7 @@ public final class Observation implements AutoCloseable {
         this.name = name;
         this.listener = listener;
         this.dispatcher =
-                new ListenerDispatcher(client.core.callbacks(), listener::ended, this::close);
+                new ListenerDispatcher(client.core.loop.callbacks, listener::ended, this::close);
     }
 
     void begin() {

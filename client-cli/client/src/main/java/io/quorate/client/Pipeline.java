@@ -2,7 +2,9 @@ package io.quorate.client;
 
 import io.quorate.client.core.Numbering;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.ClientContext;
 import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.PipelineStreams;
 
 import java.time.Duration;
 import java.util.Queue;
@@ -64,7 +66,7 @@ public final class Pipeline implements AutoCloseable {
         this.operationsMax =
                 client.registrations().isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
         this.operations = new Semaphore(operationsMax, true);
-        core.execute(() -> core.pipelines().add(pipes));
+        core.loop.execute(() -> core.pipelines.add(pipes));
     }
 
     /** Stores a value under a key. */
@@ -108,7 +110,7 @@ public final class Pipeline implements AutoCloseable {
 
     /** Waits until every earlier operation has succeeded or failed. */
     public void flush() {
-        if (core.isOnLoop()) {
+        if (core.loop.isOnLoop()) {
             throw new IllegalStateException("the client's event loop would wait for itself");
         }
         operations.acquireUninterruptibly(operationsMax);
@@ -123,11 +125,11 @@ public final class Pipeline implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!core.isClosed() && !core.isOnLoop()) flush();
-        core.execute(
+        if (!core.isClosed() && !core.loop.isOnLoop()) flush();
+        core.loop.execute(
                 () -> {
                     pipes.close();
-                    core.pipelines().remove(pipes);
+                    core.pipelines.remove(pipes);
                 });
         var unobserved = failures.stream().filter(each -> !each.isObserved()).findFirst();
         failures.clear();
@@ -154,9 +156,9 @@ public final class Pipeline implements AutoCloseable {
 
     private <T> CompletableFuture<T> admitted(
             int itsBytes, Function<Completion<T>, LoopTask> call) {
-        if (core.isOnLoop() && !tryAcquire(itsBytes))
+        if (core.loop.isOnLoop() && !tryAcquire(itsBytes))
             return CompletableFuture.failedFuture(KvException.overloaded("this pipeline is full"));
-        if (!core.isOnLoop() && !acquire(itsBytes))
+        if (!core.loop.isOnLoop() && !acquire(itsBytes))
             return CompletableFuture.failedFuture(
                     KvException.notDone(Reason.CANCELLED, "interrupted"));
         Runnable ended =

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.call.ClientContext;
 import io.quorate.client.internal.call.LoopTask;
 
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,7 @@ record PreparedCall<T>(ClientContext core, Function<Completion<T>, LoopTask> mak
 
     /** Blocks until the call has ended. Throws instead if called on the event loop. */
     T await() {
-        core.checkNotOnLoop();
+        core.loop.checkNotOnLoop();
         return CallFutures.result(start());
     }
 

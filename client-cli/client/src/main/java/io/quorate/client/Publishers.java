@@ -1,5 +1,8 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.loop.FlowSubscription;
+import io.quorate.client.internal.route.RoutedCall;
+
 import java.util.Optional;
 import java.util.concurrent.Flow;
 
@@ -24,7 +27,7 @@ final class Publishers {
         private final RoutedCall<WatchCall> call;
 
         Updates(KvClient client, WatchQuery query, Flow.Subscriber<? super WatchUpdate> to) {
-            subscription = new FlowSubscription<>(client.core.callbacks(), to, this);
+            subscription = new FlowSubscription<>(client.core.loop.callbacks, to, this);
             call = WatchCall.of(client, query, this);
         }
 
@@ -67,7 +70,7 @@ final class Publishers {
         private Optional<RoutedCall<RangeCall>> call = Optional.empty();
 
         Pages(KvClient client, RangeQuery query, Flow.Subscriber<? super RangePage> to) {
-            this.subscription = new FlowSubscription<>(client.core.callbacks(), to, this);
+            this.subscription = new FlowSubscription<>(client.core.loop.callbacks, to, this);
             this.client = client;
             this.query = query;
         }

@@ -2,8 +2,11 @@ package io.quorate.client;
 
 import io.grpc.ClientCall;
 import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Failure;
 import io.quorate.client.core.Input;
 import io.quorate.client.core.Sent;
+import io.quorate.client.internal.call.Call;
+import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
@@ -52,17 +55,17 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     }
 
     @Override
-    RangeRequest request() {
+    protected RangeRequest request() {
         return progress.nextRequest();
     }
 
     @Override
-    boolean wantsResponse() {
+    protected boolean wantsResponse() {
         return isPageWanted;
     }
 
     @Override
-    void begun(ClientCall<RangeRequest, RangeResponse> newAttempt) {
+    protected void begun(ClientCall<RangeRequest, RangeResponse> newAttempt) {
         attempt = newAttempt;
         newest = null;
         isAbandoned = false;
@@ -70,7 +73,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     }
 
     @Override
-    void abandon() {
+    protected void abandon() {
         isAbandoned = true;
         super.abandon();
     }
@@ -90,7 +93,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
     /** Requests the next page, after the caller has taken the previous one. */
     void wantPage(long timeoutNanos) {
-        if (core().isClosed()) return; // which ends the range, and the event loop
+        if (core.isClosed()) return; // which ends the range, and the event loop
         long now = System.nanoTime();
         isPageWanted = true;
         step(now, new Input.PageWanted(now + timeoutNanos));
@@ -98,19 +101,20 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     }
 
     @Override
-    Input ended() {
+    protected Input ended() {
         if (newest == null || !newest.last()) return CUT_SHORT;
-        core().routing().met(newest.header().clusterId(), newest.header().epoch());
+        core.routing.met(newest.header().clusterId(), newest.header().epoch());
         return new Input.Answered(newest.header().node());
     }
 
     @Override
-    void succeeded() {
+    protected void succeeded() {
         sink.ended();
     }
 
     @Override
-    void failed(KvException why) {
-        if (newest != null || progress.hasBegun() || !leg.reroutes(why)) sink.failed(why);
+    protected void failed(Failure why) {
+        if (newest != null || progress.hasBegun() || !leg.reroutes(why))
+            sink.failed(KvException.of(why));
     }
 }

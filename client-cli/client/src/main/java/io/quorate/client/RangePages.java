@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.route.RoutedCall;
+
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -35,7 +37,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
      * @param seen gets each page before the reader does
      */
     RangePages(KvClient client, RangeQuery query, Consumer<RangePage> seen) {
-        client.core.checkNotOnLoop();
+        client.core.loop.checkNotOnLoop();
         timeoutNanos = client.options().timeoutNanos();
         call = client.calls.pages(query, sink(seen));
         call.begin();

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.call.MemberLinks;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RequestContext;
 
@@ -91,6 +92,12 @@ public final class RequestOptions {
     /** A copy with a timeout for the whole call, retries included. */
     public RequestOptions withTimeout(Duration timeout) {
         return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, member);
+    }
+
+    /** A copy with another timeout, clamped to the allowed range. */
+    RequestOptions withTimeoutNanos(long nanos) {
+        long atLeast = Math.max(TIMEOUT_MIN.toNanos(), nanos);
+        return withTimeout(Duration.ofNanos(Math.min(TIMEOUT_MAX.toNanos(), atLeast)));
     }
 
     /** A copy with a consistency level for reads; writes are always linearizable. */

@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
@@ -133,19 +132,6 @@ final class Requests {
             case ASCENDING -> RangeOrder.RANGE_ORDER_ASCENDING;
             case DESCENDING -> RangeOrder.RANGE_ORDER_DESCENDING;
         };
-    }
-
-    /** Whether a request is so large that the server's gRPC layer would reject it unread. */
-    static boolean isTooLarge(MessageLite request) {
-        return request.getSerializedSize() > Limits.REQUEST_BYTES_MAX;
-    }
-
-    static KvException tooLarge(MessageLite request) {
-        return KvException.invalid(
-                "a request is at most "
-                        + Limits.REQUEST_BYTES_MAX
-                        + " bytes, not "
-                        + request.getSerializedSize());
     }
 
     private static void checkKey(Bytes key) {

@@ -3,78 +3,67 @@ package io.quorate.client;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.quorate.client.core.CallKind;
-import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.core.Failure;
+import io.quorate.client.internal.call.Authenticator;
+import io.quorate.client.internal.call.KvMethod;
+import io.quorate.client.internal.call.RingBatch;
+import io.quorate.client.internal.call.RingBatches;
+import io.quorate.client.internal.call.UnaryCall;
+import io.quorate.client.internal.net.Link;
+import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.PipelineResult;
-import io.quorate.v1.RequestContext;
 
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * A put, delete, update or get in a quorum keyspace. Each attempt tells the member how much time is
  * left.
  */
-final class RingCall<Q extends MessageLite, R, T extends CallResult> extends UnaryCall<Q, R, T> {
+final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
 
-    private final RingBatches batches;
-    private final KvMethod<Q, R, T> verb;
+    private final GroupLeg leg;
+    private final KvMethod<Q, R> verb;
     private final RequestOptions options;
-    private final Supplier<Q> requests;
+    private final Completion<?> caller;
     private final boolean mayShare;
     private Optional<Header> receipt = Optional.empty();
-
     private boolean wasSent;
 
-    static <Q extends MessageLite, R, T extends CallResult> LoopTask of(
+    RingCall(
             GroupLeg leg,
             CallKind kind,
-            KvMethod<Q, R, T> verb,
-            RequestOptions options,
-            Function<RequestContext, Q> requests,
-            Completion<? super T> completion) {
-        Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
-        return new RingCall<>(leg, kind, verb, options, timed.get(), timed, completion);
-    }
-
-    private RingCall(
-            GroupLeg leg,
-            CallKind kind,
-            KvMethod<Q, R, T> verb,
-            RequestOptions options,
+            KvMethod<Q, R> verb,
             Q request,
-            Supplier<Q> requests,
-            Completion<? super T> completion) {
-        super(leg.group(), verb.method(), request, leg.machine(kind), verb.reader(), completion);
-        this.batches = leg.group().ringBatches();
+            RequestOptions options,
+            ResponseDecoder<R, ?> decoder) {
+        super(leg.group(), verb.method(), request, leg.machine(kind), decoder);
+        this.leg = leg;
         this.verb = verb;
         this.options = options;
-        this.requests = requests;
-
+        this.caller = decoder.completion;
         this.mayShare =
                 verb.resultCase() != PipelineResult.ResultCase.TXN
                         && verb.resultCase() != PipelineResult.ResultCase.RESULT_NOT_SET
                         && CallFactory.mayShare(options, request)
-                        && core().isBatchingWorthwhile()
-                        && hasTimeForOthers(leg, options);
+                        && core.isBatchingWorthwhile()
+                        && hasTimeForOthers();
     }
 
     /**
      * Whether enough of the call's timeout is left (three quarters) to join a batch, whose response
      * may take half the timeout.
      */
-    private static boolean hasTimeForOthers(GroupLeg leg, RequestOptions options) {
+    private boolean hasTimeForOthers() {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;
     }
 
     @Override
-    Q request() {
+    protected Q request() {
         wasSent = true;
-        return requests.get();
+        receipt = Optional.empty();
+        return verb.withContext().apply(super.request(), options.inRing(leg.deadlineNanos()));
     }
 
     /**
@@ -82,7 +71,9 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
      * in a batch cannot make it fail.
      */
     @Override
-    ClientCall<Q, R> newAttempt(Link over, Authenticator.Bearer credential, long nowNanos) {
+    protected ClientCall<Q, R> newAttempt(
+            Link over, Authenticator.Bearer credential, long nowNanos) {
+        RingBatches batches = leg.group().ringBatches;
         if (!mayShare || wasSent || batches.isPaused(nowNanos))
             return super.newAttempt(over, credential, nowNanos);
         var key =
@@ -91,25 +82,22 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
                         credential,
                         verb.method(),
                         options.quorumWithoutContext(),
-                        options.consistency(),
+                        options.context().getLevel(),
                         options.timeoutNanos());
-        return batches.of(key).newAttempt(verb, requests);
+        return batches.of(key).newAttempt(verb, this);
     }
 
     @Override
-    void closed(Status status, Metadata trailers) {
-        if (!status.isOk()) {
-            receipt =
-                    ErrorDecoder.detail(status, trailers)
-                            .filter(ErrorDetail::hasReceipt)
-                            .map(detail -> Wire.header(detail.getReceipt()));
-        }
-        super.closed(status, trailers);
+    protected void refused(ErrorDetail detail, String message) {
+        if (detail.hasReceipt()) receipt = Optional.of(Wire.header(detail.getReceipt()));
+        super.refused(detail, message);
     }
 
     @Override
-    void failed(KvException why) {
+    protected void failed(Failure failure) {
+        if (leg.reroutes(failure)) return;
+        KvException why = KvException.of(failure);
         receipt.ifPresent(why::setRingHeader);
-        super.failed(why);
+        caller.failed(why);
     }
 }

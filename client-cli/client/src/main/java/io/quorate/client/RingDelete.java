@@ -1,12 +1,10 @@
 package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
-import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.CallerTask;
+import io.quorate.client.internal.call.KvMethod;
+import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.DeleteResponse;
-import io.quorate.v1.RequestContext;
-
-import java.util.function.Function;
 
 /**
  * A delete in a quorum keyspace. Without a causal context, it fetches one first and then deletes
@@ -15,36 +13,41 @@ import java.util.function.Function;
  */
 final class RingDelete extends CallerTask implements Completion<DeleteResult> {
 
-    private final Function<RequestOptions, LoopTask> calls;
+    private final GroupLeg leg;
+    private final DeleteRequest request;
     private final RequestOptions options;
     private final Completion<? super DeleteResult> caller;
-    private LoopTask call;
-    private boolean isCancelled;
     private long found;
 
     RingDelete(
             GroupLeg leg,
-            CallKind kind,
-            KvMethod<DeleteRequest, DeleteResponse, DeleteResult> verb,
+            DeleteRequest request,
             RequestOptions options,
-            Function<RequestContext, DeleteRequest> requests,
             Completion<? super DeleteResult> caller) {
-        super(leg.group().core());
-        this.calls = with -> RingCall.of(leg, kind, verb, with, requests, this);
+        super(leg.group().core);
+        this.leg = leg;
+        this.request = request;
         this.options = options;
         this.caller = caller;
-        this.call = calls.apply(options.askingForContext());
     }
 
     @Override
     public void run() {
-        call.run();
+        send(options.askingForContext());
     }
 
-    @Override
-    void cancel() {
-        isCancelled = true;
-        call.cancelFromOutside();
+    private void send(RequestOptions with) {
+        var decoder = new ResponseDecoder<>(Wire::delete, this);
+        inCallerContext(
+                () ->
+                        start(
+                                new RingCall<>(
+                                        leg,
+                                        CallKind.WRITE,
+                                        KvMethod.DELETE,
+                                        request,
+                                        with,
+                                        decoder)));
     }
 
     @Override
@@ -55,9 +58,8 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
             return;
         }
         found = result.count();
-        inCallerContext(() -> call = calls.apply(options.replacing(header.context())));
-        call.begin();
-        if (isCancelled) call.cancelFromOutside();
+        send(options.replacing(header.context()));
+        if (isCancelled) cancel();
     }
 
     /**

@@ -224,7 +224,7 @@ public final class Session implements Kv {
     private <T extends CallResult> CompletableFuture<T> keyed(
             Bytes key, Consumer<T> note, BiFunction<CallFactory, Completion<T>, LoopTask> call) {
         String keyspace = client.options().keyspace();
-        Supplier<Optional<Integer>> group = () -> client.core.routes().known(keyspace);
+        Supplier<Optional<Integer>> group = () -> client.core.routes.known(keyspace);
         return noted(
                 note,
                 (calls, end) -> call.apply(calls, contexts.recording(keyspace, key, group, end)));

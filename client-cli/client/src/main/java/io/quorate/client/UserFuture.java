@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.call.ClientContext;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,7 +74,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     private void sourceIsDone() {
         trace();
         caller = Optional.empty(); // a stack takes much more memory than a result
-        core.callbacks().execute(this::follow);
+        core.loop.callbacks.execute(this::follow);
     }
 
     /** Gives a failure the stack of its caller, before anybody can see the failure. */
@@ -123,7 +125,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
      * A shared future for waiting threads. It succeeds as soon as this one or its source is done.
      */
     private synchronized CompletableFuture<Object> either() {
-        if (core.isOnLoop()) {
+        if (core.loop.isOnLoop()) {
             throw new IllegalStateException("the client's event loop would wait for itself");
         }
         if (either.isEmpty()) {

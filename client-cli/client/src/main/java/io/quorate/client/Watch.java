@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.route.RoutedCall;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;

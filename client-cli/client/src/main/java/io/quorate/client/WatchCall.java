@@ -11,8 +11,16 @@ import io.quorate.client.core.Sent;
 import io.quorate.client.core.WatchEffect;
 import io.quorate.client.core.WatchInput;
 import io.quorate.client.core.WatchMachine;
+import io.quorate.client.internal.call.Authenticator;
+import io.quorate.client.internal.call.ClientContext;
+import io.quorate.client.internal.call.ErrorDecoder;
+import io.quorate.client.internal.call.Failures;
 import io.quorate.client.internal.call.LoopTask;
-import io.quorate.client.internal.call.TimerWheel;
+import io.quorate.client.internal.call.RouteCheck;
+import io.quorate.client.internal.loop.TimerWheel;
+import io.quorate.client.internal.net.Link;
+import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.RoutedCall;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
@@ -85,13 +93,13 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private WatchCall(
             GroupLeg leg, WatchQuery query, WatchRequest request, Sink sink, long existedAt) {
         this.existedAt = existedAt;
-        this.core = leg.group().core();
+        this.core = leg.group().core;
         this.leg = leg;
-        this.routeCheck = new RouteCheck(core.routes());
+        this.routeCheck = new RouteCheck(core.routes);
         this.request = request;
         this.machine =
                 new WatchMachine<>(
-                        leg.group().routing(),
+                        leg.group().routing,
                         query.fromRevision(),
                         query.progress().toNanos(),
                         leg.deadlineNanos());
@@ -99,30 +107,25 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     }
 
     @Override
-    public void begin() {
-        core.execute(this);
+    public ClientContext core() {
+        return core;
     }
 
     @Override
     public void run() {
         if (core.isClosed()) {
-            sink.ended(KvException.of(Call.CLIENT_IS_CLOSED));
+            sink.ended(KvException.of(Failures.CLIENT_IS_CLOSED));
         } else if (!core.tryAdmit()) {
-            sink.ended(KvException.of(Call.TOO_MANY_CALLS));
+            sink.ended(KvException.of(Failures.TOO_MANY_CALLS));
         } else {
-            core.watches().add(this);
+            core.watches.add(this);
             step(new WatchInput.Started<>());
         }
     }
 
-    /** Ends the watch if it is under way. The sink still learns of the end. */
-    void cancel() {
-        if (core.watches().contains(this)) step(new WatchInput.Cancelled<>());
-    }
-
     @Override
-    public void cancelFromOutside() {
-        core.execute(this::cancel);
+    public void cancel() {
+        if (core.watches.contains(this)) step(new WatchInput.Cancelled<>());
     }
 
     /** Requests the next response if the watch was paused and the sink has capacity again. */
@@ -141,7 +144,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         if (machine.isEnded()) return;
         long now = System.nanoTime();
         List<WatchEffect<KeyChange>> effects = machine.step(now, input);
-        if (machine.isEnded()) core.wheel().disarm(timer);
+        if (machine.isEnded()) core.loop.wheel.disarm(timer);
         else arm(now);
         for (WatchEffect<KeyChange> effect : effects) carryOut(now, effect);
     }
@@ -149,8 +152,8 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     /** Arms the timer, except while the stream is paused, when silence is not a failure. */
     private void arm(long now) {
         boolean isPaused = stream.filter(Stream::isPaused).isPresent();
-        if (isPaused) core.wheel().disarm(timer);
-        else core.wheel().arm(timer, now, machine.dueNanos());
+        if (isPaused) core.loop.wheel.disarm(timer);
+        else core.loop.wheel.arm(timer, now, machine.dueNanos());
     }
 
     private void carryOut(long now, WatchEffect<KeyChange> effect) {
@@ -163,11 +166,12 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         } else if (effect instanceof WatchEffect.Progress<KeyChange> mark) {
             updated(mark.through(), List.of());
         } else if (effect instanceof WatchEffect.Fail<KeyChange> fail) {
-            core.watches().remove(this);
+            core.watches.remove(this);
             core.callEnded();
-            KvException why = KvException.of(fail.failure());
+
             // Never reroute an established watch: it ends with its keyspace, even if recreated.
-            if (hasBegun || !leg.reroutes(why)) sink.ended(why);
+            if (hasBegun || !leg.reroutes(fail.failure()))
+                sink.ended(KvException.of(fail.failure()));
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
         }
@@ -178,52 +182,34 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     }
 
     private void open(long now, Endpoint to, long from) {
-        Optional<Authenticator.Bearer> bearer = core.authenticator().bearer(now);
+        Optional<Authenticator.Bearer> bearer = core.authenticator.bearer(now);
         if (bearer.isEmpty()) {
-            step(new WatchInput.NotSignedIn<>(core.authenticator().whyNone()));
+            step(new WatchInput.NotSignedIn<>(core.authenticator.whyNone()));
             return;
         }
-        WatchConnection connection = core.links(to).forWatch(now);
-        var opened = new Stream(connection, bearer.get(), connection.link().isReady(now), now);
+        var opened = new Stream(core.links.to(to).forWatch(now), bearer.get(), now);
         stream = Optional.of(opened);
         opened.begin(request.toBuilder().setFromRevision(from).build());
-    }
-
-    private WatchInput<KeyChange> refusal(Authenticator.Bearer used, Input input) {
-        if (input instanceof Input.Refused why) {
-            core.authenticator().refused(used, why.reason());
-            return new WatchInput.Refused<>(why.reason(), why.message(), why.clusterId());
-        }
-        if (input instanceof Input.Broken broken) return new WatchInput.Broken<>(broken.message());
-        throw new IllegalStateException("no failure: " + input);
     }
 
     /** One stream of the watch. */
     private final class Stream extends ClientCall.Listener<WatchResponse> {
 
-        private final WatchConnection connection;
+        private final Link link;
         private final Authenticator.Bearer bearer;
         private final boolean sentImmediately;
         private final long beganNanos;
-        private final Link.StreamWatch watch = new Link.StreamWatch();
+        private final Link.SendTracker tracker = new Link.SendTracker();
         private final ClientCall<WatchRequest, WatchResponse> call;
         private boolean isRequesting;
         private boolean hasResponded;
 
-        Stream(
-                WatchConnection connection,
-                Authenticator.Bearer bearer,
-                boolean sentImmediately,
-                long beganNanos) {
+        Stream(Link link, Authenticator.Bearer bearer, long beganNanos) {
+            this.link = link;
             this.bearer = bearer;
             this.beganNanos = beganNanos;
-            this.connection = connection;
-            this.sentImmediately = sentImmediately;
-            this.call =
-                    connection
-                            .link()
-                            .channel()
-                            .newCall(WatchGrpc.getWatchMethod(), watch.watching());
+            this.sentImmediately = link.isReady(beganNanos);
+            this.call = link.channel().newCall(WatchGrpc.getWatchMethod(), tracker.tracking());
         }
 
         private boolean isOld() {
@@ -231,7 +217,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         }
 
         void begin(WatchRequest asked) {
-            connection.began();
+            link.watchBegan();
             call.start(this, bearer.addTo(leg.group().headers(machine.clusterId())));
             requestNext();
             call.sendMessage(asked);
@@ -248,11 +234,11 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         }
 
         void abandon() {
-            connection.link().abandon(call);
+            link.abandon(call);
         }
 
         Sent sent() {
-            return sentImmediately || watch.isStreamCreated() ? Sent.MAYBE : Sent.NEVER;
+            return sentImmediately ? Sent.MAYBE : tracker.sent();
         }
 
         @Override
@@ -271,7 +257,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             }
             existedAt = Math.min(existedAt, message.getHeader().getRevision());
             node = message.getHeader().getNode();
-            core.routing().met(message.getHeader().getClusterId(), message.getHeader().getEpoch());
+            core.routing.met(message.getHeader().getClusterId(), message.getHeader().getEpoch());
             if (sink.hasCapacity()) requestNext();
             step(Wire.arrived(message));
         }
@@ -282,30 +268,32 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
          */
         @Override
         public void onClose(Status status, Metadata trailers) {
-            core.execute(() -> closed(status, trailers));
+            core.loop.execute(() -> closed(status, trailers));
+        }
+
+        private WatchInput<KeyChange> refusal(Status status, Metadata trailers) {
+            var tls = core.settings.tls();
+            Input input = ErrorDecoder.read(status, trailers, sent(), tls, routeCheck::learns);
+            if (input instanceof Input.Refused why) {
+                core.authenticator.refused(bearer, why.reason());
+                return new WatchInput.Refused<>(why.reason(), why.message(), why.clusterId());
+            }
+            if (input instanceof Input.Broken broken)
+                return new WatchInput.Broken<>(broken.message());
+            throw new IllegalStateException("no failure: " + input);
         }
 
         private void closed(Status status, Metadata trailers) {
-            connection.ended();
+            link.watchEnded();
             if (isOld()) return;
             stream = Optional.empty();
-            WatchInput<KeyChange> end =
-                    status.isOk()
-                            ? CUT_SHORT
-                            : refusal(
-                                    bearer,
-                                    ErrorDecoder.read(
-                                            status,
-                                            trailers,
-                                            sent(),
-                                            core.tls(),
-                                            routeCheck::learns));
+            WatchInput<KeyChange> end = status.isOk() ? CUT_SHORT : refusal(status, trailers);
             boolean needsToken =
                     end instanceof WatchInput.Refused<KeyChange> why
                             && why.reason() == Reason.UNAUTHENTICATED;
             if (hasResponded && !needsToken) sink.interrupted();
             step(end);
-            connection.link().failed(leg.group(), beganNanos, System.nanoTime());
+            link.failed(leg.group().routing, beganNanos, System.nanoTime());
         }
     }
 }

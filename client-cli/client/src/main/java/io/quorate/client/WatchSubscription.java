@@ -9,7 +9,7 @@ public final class WatchSubscription implements AutoCloseable {
     WatchSubscription(KvClient client, WatchQuery query, WatchListener listener) {
         this.listener = listener;
         var dispatcher =
-                new ListenerDispatcher(client.core.callbacks(), listener::ended, this::close);
+                new ListenerDispatcher(client.core.loop.callbacks, listener::ended, this::close);
         watch =
                 new BufferedWatch(
                         next -> dispatcher.dispatch(() -> deliver(next)), dispatcher::end);

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.WatchInput;
+import io.quorate.client.internal.call.Routes;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.ClockOffset;
 import io.quorate.v1.CompactResponse;
@@ -14,7 +15,6 @@ import io.quorate.v1.ListLeasesResponse;
 import io.quorate.v1.ProclaimResponse;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RangeResponse;
-import io.quorate.v1.RegisterClientResponse;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.RevokeLeaseResponse;
 import io.quorate.v1.SessionGuarantee;
@@ -62,15 +62,10 @@ final class Wire {
                 header.getEpoch(),
                 header.getRevision(),
                 level,
-                group(header.getGroup()),
+                Routes.groupNumber(header.getGroup()),
                 header.hasQuorum()
                         ? Optional.of(QuorumWire.receipt(header.getQuorum()))
                         : Optional.empty());
-    }
-
-    /** The group number in a response, where 0 (unset) means group 1. */
-    static int group(int number) {
-        return Math.max(number, Groups.FIRST);
     }
 
     private static Consistency session(ResponseHeader header) {
@@ -142,10 +137,6 @@ final class Wire {
     private static Leader leader(KeyValue kv, String keyspace) {
         return new Leader(
                 kv.value(), new Fence(keyspace, kv.key(), kv.createRevision()), kv.modRevision());
-    }
-
-    static Reply<RegisterClientResponse> registered(RegisterClientResponse response) {
-        return Reply.of(response.getHeader(), response);
     }
 
     static PutResult put(PutResponse response) {

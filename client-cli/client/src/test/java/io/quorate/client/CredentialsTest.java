@@ -24,12 +24,12 @@ final class CredentialsTest {
     @Test
     void onlyAByteOrderMarkAndOneFinalLineEndAreNoPartOfASecret() throws IOException {
         for (String content : List.of(" pä ss ", " pä ss \n", " pä ss \r\n", "\uFEFF pä ss ")) {
-            assertEquals(" pä ss ", Credentials.passwordFile("a", file(content)).secret());
+            assertEquals(" pä ss ", Credentials.passwordFile("a", file(content)).login.secret());
         }
-        assertEquals("a\n", Credentials.passwordFile("a", file("a\n\n")).secret());
-        assertEquals("key", Credentials.apiKeyFile(file("key \r\n\r\n")).secret());
+        assertEquals("a\n", Credentials.passwordFile("a", file("a\n\n")).login.secret());
+        assertEquals("key", Credentials.apiKeyFile(file("key \r\n\r\n")).login.secret());
         String longest = "x".repeat(1_024);
-        assertEquals(longest, Credentials.passwordFile("a", file(longest + "\r\n")).secret());
+        assertEquals(longest, Credentials.passwordFile("a", file(longest + "\r\n")).login.secret());
     }
 
     private static void assertRefused(Path file, String cause) {

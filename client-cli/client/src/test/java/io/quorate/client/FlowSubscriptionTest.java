@@ -3,6 +3,8 @@ package io.quorate.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.client.internal.loop.FlowSubscription;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.Reason;
-import io.quorate.client.internal.call.SuspendAwareClock;
+import io.quorate.client.internal.loop.SuspendAwareClock;
 import io.quorate.fake.Behaviour;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.LeasesGrpc;

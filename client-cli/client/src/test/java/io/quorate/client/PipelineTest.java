@@ -211,7 +211,7 @@ final class PipelineTest extends ClientCases {
         KvClient client = client();
         client.pipeline().close();
         var left = new CompletableFuture<Integer>();
-        client.execute(() -> left.complete(client.core.pipelines().size()));
+        client.execute(() -> left.complete(client.core.pipelines.size()));
         assertEquals(0, left.join());
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.client.core.Numbering;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.Failures;
+import io.quorate.client.internal.call.Registration;
 import io.quorate.fake.Behaviour;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.RequestContext;
@@ -85,16 +87,17 @@ final class RegistrationTest extends ClientCases {
     /** The cluster forgets a client that it does not hear of. */
     @Test
     void aRegistrationIsRenewedAgainAndAgain() {
-        new Registration(client().core.routes().first(), 1, 300).startRenewing();
+        new Registration(client().core.routes.first, 1, 300).startRenewing();
         await(() -> cluster.member(1).requests() > 3);
     }
 
     @Test
     void aWriteThatFailsGivesItsNumberBack() {
-        var registration = new Registration(client().core.routes().first(), 1, 300);
+        var registration = new Registration(client().core.routes.first, 1, 300);
         for (int i = 0; i <= Numbering.UNANSWERED_MAX; i++) {
-            Registration.Numbered write = registration.next(RequestContext.getDefaultInstance());
-            write.ending(new CallFutures.CallFuture<>()).failed(KvException.invalid("too long"));
+            var caller = new ResponseDecoder<>(Wire::put, new CallFutures.CallFuture<PutResult>());
+            var write = registration.next(RequestContext.getDefaultInstance(), caller);
+            write.failed(Failures.notDone(Reason.INVALID, "too long"));
         }
     }
 

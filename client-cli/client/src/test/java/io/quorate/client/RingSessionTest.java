@@ -76,7 +76,7 @@ final class RingSessionTest extends ClientCases {
 
     private void livesIn(int ring) {
         var route = KeyspaceRoute.newBuilder().setKeyspace("carts").setGroup(ring).setQuorum(true);
-        carts.execute(() -> carts.core.routes().learn(route.build()));
+        carts.execute(() -> carts.core.routes.learn(route.build()));
     }
 
     private ByteString contextAfterAnInvalidPut(Session session) {

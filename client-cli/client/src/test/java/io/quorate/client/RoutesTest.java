@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.Failures;
+import io.quorate.client.internal.call.GroupHandle;
+import io.quorate.client.internal.call.PipelineStreams;
 import io.quorate.fake.FakeMember;
 
 import org.junit.jupiter.api.Test;
@@ -54,27 +57,10 @@ final class RoutesTest extends ClientCases {
 
     @Test
     void anOperationThatALaterOneHasOvertakenIsRefused() {
-        GroupContext group = client().core.routes().first();
+        GroupHandle group = client().core.routes.first;
         var pipes = new PipelineStreams();
-        assertSame(pipes.of(new Turn(group, 2)), pipes.of(new Turn(group, 3)));
-        assertThrows(NotDoneException.class, () -> pipes.of(new Turn(group, 1)));
-    }
-
-    private record Turn(GroupContext group, long turn) implements GroupLeg {
-
-        @Override
-        public Optional<Registration> registration() {
-            return Optional.empty();
-        }
-
-        @Override
-        public long deadlineNanos() {
-            return 0;
-        }
-
-        @Override
-        public boolean reroutes(KvException why) {
-            return false;
-        }
+        assertSame(pipes.of(group, 2), pipes.of(group, 3));
+        var refused = assertThrows(Failures.NotSentException.class, () -> pipes.of(group, 1));
+        assertInstanceOf(NotDoneException.class, KvException.of(refused.failure));
     }
 }

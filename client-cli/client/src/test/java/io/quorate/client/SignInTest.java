@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.net.PlainTextGuard;
 import io.quorate.fake.Behaviour;
 import io.quorate.fake.FakeMember;
 import io.quorate.fake.FakeUsers;
@@ -291,7 +292,7 @@ final class SignInTest extends ClientCases {
         KvClient client = alice();
         try (Pipeline pipeline = client.pipeline()) {
             pipeline.put(KEY, VALUE).join();
-            client.execute(client.core.authenticator()::forgetToken);
+            client.execute(client.core.authenticator::forgetToken);
             client.put(KEY, VALUE);
             users.areOn = true;
             cluster.member(1).script(UNAUTHENTICATED);

@@ -3,7 +3,8 @@ package io.quorate.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.client.core.Outcome;
-import io.quorate.client.internal.net.CacheBypassingResolver;
+import io.quorate.client.internal.call.ClientContext;
+import io.quorate.client.internal.call.GroupHandle;
 import io.quorate.fake.Behaviour;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,10 +25,9 @@ final class WaitingCallsTest extends ClientCases {
     void aCallThatPausedTwiceInARowIsForgottenWhenItIsAnswered() throws InterruptedException {
         var member = cluster.member(1);
         member.script(Behaviour.refuse(ErrorReason.OVERLOADED));
-        ClientContext core = core();
-        var calls =
-                new CallFactory(
-                        core, RequestOptions.defaults(), Optional.empty(), Optional.empty());
+        KvClient client = unbatched();
+        ClientContext core = client.core;
+        CallFactory calls = client.calls;
         try {
             var found = CallFutures.<GetResult>start(future -> calls.get(KEY, future));
             assertEquals(Outcome.DONE, outcomeOf(found));
@@ -44,15 +43,10 @@ final class WaitingCallsTest extends ClientCases {
         var full =
                 new Behaviour.Refuse(ErrorReason.OVERLOADED, OperationOutcome.NOT_DONE, "", 60_000);
         cluster.member(1).script(full);
-        ClientContext core = core();
+        KvClient client = unbatched();
+        ClientContext core = client.core;
         try {
-            var pipeline =
-                    new Pipeline(
-                            new CallFactory(
-                                    core,
-                                    RequestOptions.defaults(),
-                                    Optional.empty(),
-                                    Optional.empty()));
+            var pipeline = client.pipeline();
             var get = pipeline.get(KEY);
             while (waiting(core).isEmpty()) Thread.onSpinWait();
             get.cancel(true);
@@ -63,24 +57,18 @@ final class WaitingCallsTest extends ClientCases {
         }
     }
 
-    private ClientContext core() {
-        return new ClientContext(
-                List.of(cluster.member(1).address()),
-                Transport.NIO,
-                10,
-                Batching.NEVER,
-                Optional.empty(),
-                new CacheBypassingResolver(System::nanoTime),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                new ClientMetrics.None(),
-                List.of());
+    private KvClient unbatched() {
+        return KvClient.builder()
+                .endpoints(List.of(cluster.member(1).address()))
+                .transport(Transport.NIO)
+                .outstandingMax(10)
+                .batching(Batching.NEVER)
+                .build();
     }
 
-    private static Set<GroupContext.LeaderWaiter> waiting(ClientContext core) {
-        var waiting = new CompletableFuture<Set<GroupContext.LeaderWaiter>>();
-        core.execute(() -> waiting.complete(Set.copyOf(core.routes().first().waiting())));
+    private static Set<GroupHandle.LeaderWaiter> waiting(ClientContext core) {
+        var waiting = new CompletableFuture<Set<GroupHandle.LeaderWaiter>>();
+        core.loop.execute(() -> waiting.complete(Set.copyOf(core.routes.first.waiting)));
         return waiting.join();
     }
 }

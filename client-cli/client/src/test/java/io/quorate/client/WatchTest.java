@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.quorate.client.core.Endpoint;
+import io.quorate.client.internal.call.ClientContext;
+import io.quorate.client.internal.net.Link;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchResponse;
 
@@ -66,18 +68,18 @@ final class WatchTest extends ClientCases {
     void anEndedWatchFreesCapacityOnItsConnection() {
         KvClient client = clientOfFirstMember();
         Watch watch = client.watch(WatchQuery.key(KEY));
-        var found = new CompletableFuture<WatchConnection>();
+        var found = new CompletableFuture<Link>();
         client.execute(() -> found.complete(laneToFirst(client.core)));
-        WatchConnection lane = found.join();
-        for (int i = 1; i < WatchConnection.WATCHES_MAX; i++) lane.began();
-        assertFalse(lane.hasCapacity());
+        Link lane = found.join();
+        for (int i = 1; i < Link.WATCHES_MAX; i++) lane.watchBegan();
+        assertFalse(lane.hasCapacityForWatch());
         end(watch);
-        assertTrue(lane.hasCapacity());
+        assertTrue(lane.hasCapacityForWatch());
     }
 
-    private WatchConnection laneToFirst(ClientContext core) {
-        Endpoint first = core.routing().endpointOf(cluster.member(1).address()).orElseThrow();
-        return core.links(first).forWatch(System.nanoTime());
+    private Link laneToFirst(ClientContext core) {
+        Endpoint first = core.routing.endpointOf(cluster.member(1).address()).orElseThrow();
+        return core.links.to(first).forWatch(System.nanoTime());
     }
 
     /** Its buffer is full with four of these values, and the fifth was asked for before that. */

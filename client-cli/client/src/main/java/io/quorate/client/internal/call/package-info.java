@@ -1,8 +1,8 @@
 /**
- * What calls run on: the tasks and timers of the event loop, the clock of leases, and the executors
- * that keep users' code off the loop. It is not API, and must not know gRPC calls or their
- * messages.
+ * Carries out calls to one group or member over gRPC, by the rules of {@code client.core}: alone,
+ * or in batches. It also makes the client's own calls: sign-in, registration and lookups. It is not
+ * API. It knows only the protocol's messages and {@code Failure}, not the client's public types.
  *
- * <p>Start reading at {@code LoopTask}.
+ * <p>Start reading at {@code Call}. {@code ClientContext} holds what all calls share.
  */
 package io.quorate.client.internal.call;

@@ -9,7 +9,7 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
  * heap, which is cheaper than a pool, and {@link WriteCoalescer} copies them anyway. Other buffers
  * come from a pool like gRPC's own. Thread-safe.
  */
-public final class BufferAllocator extends PooledByteBufAllocator {
+final class BufferAllocator extends PooledByteBufAllocator {
 
     private static final int SMALL_BYTES_MAX = 1 << 10;
 
@@ -25,7 +25,7 @@ public final class BufferAllocator extends PooledByteBufAllocator {
      */
     private static final int PIECE_ORDER = 8;
 
-    public static final BufferAllocator BUFFERS = new BufferAllocator();
+    static final BufferAllocator BUFFERS = new BufferAllocator();
 
     private BufferAllocator() {
         super(

@@ -5,30 +5,23 @@ import io.quorate.wire.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /**
  * Looks up the name of one endpoint for all its links. Once an address has failed, it always
  * bypasses the JVM's cache, which may still hold that address. Safe to share between threads.
  */
-public final class EndpointName implements GrpcNameResolver.Names {
+final class EndpointName {
 
-    private final HostNames hostNames;
-    private final BiConsumer<Address, List<String>> severalMembers;
+    private final Links links;
     private volatile boolean bypassesCache;
 
-    /**
-     * @param severalMembers called with a name that resolves to several members, and their
-     *     addresses
-     */
-    public EndpointName(HostNames hostNames, BiConsumer<Address, List<String>> severalMembers) {
-        this.hostNames = hostNames;
-        this.severalMembers = severalMembers;
+    EndpointName(Links links) {
+        this.links = links;
     }
 
-    @Override
-    public List<InetAddress> find(Address name) throws UnknownHostException {
+    /** The addresses of a name, the best first. May block. */
+    List<InetAddress> find(Address name) throws UnknownHostException {
+        HostNames hostNames = links.settings.hostNames();
         List<InetAddress> found =
                 bypassesCache ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
         // Count one address family only: a dual-stack member has an address in each.
@@ -36,13 +29,13 @@ public final class EndpointName implements GrpcNameResolver.Names {
                 found.stream()
                         .filter(each -> each.getClass() == found.get(0).getClass())
                         .map(each -> new Address(each.getHostAddress(), name.port()).toString())
-                        .collect(Collectors.toUnmodifiableList());
-        if (members.size() > 1) severalMembers.accept(name, members);
+                        .toList();
+        if (members.size() > 1) links.loop.execute(() -> links.resolved(name, members));
         return found;
     }
 
-    @Override
-    public void bypassCache() {
+    /** Bypasses DNS caches from now on, because an address of the name has stopped answering. */
+    void bypassCache() {
         bypassesCache = true;
     }
 }

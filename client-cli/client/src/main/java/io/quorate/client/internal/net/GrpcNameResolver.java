@@ -19,51 +19,33 @@ import java.util.stream.Collectors;
  * Finds the addresses of a host name for gRPC, which asks whenever it has no connection. gRPC's own
  * lookup would return addresses that are up to 30 seconds old.
  */
-public final class GrpcNameResolver extends NameResolver {
+final class GrpcNameResolver extends NameResolver {
 
     private static final String SCHEME = "quorate";
 
     /** The resolver argument that carries a channel's name lookup. */
-    public static final Args.Key<Names> NAMES = Args.Key.create("quorate-names");
-
-    /** Looks a name up. */
-    public interface Names {
-
-        /** The addresses of a name, the best first. May block. */
-        List<InetAddress> find(Address name) throws UnknownHostException;
-
-        /**
-         * Bypasses DNS caches from now on, because an address of the name has stopped answering.
-         */
-        void bypassCache();
-    }
+    static final Args.Key<LastKnown> NAMES = Args.Key.create("quorate-names");
 
     /**
      * Falls back on the addresses that a channel's name had last. A failed lookup would close a
      * healthy connection, or leave the channel without one when it connects again. Thread-safe.
      */
-    public static final class LastKnown implements Names {
+    static final class LastKnown {
 
-        private final Names names;
+        private final EndpointName names;
         private volatile List<InetAddress> last = List.of();
 
-        public LastKnown(Names names) {
+        LastKnown(EndpointName names) {
             this.names = names;
         }
 
-        @Override
-        public List<InetAddress> find(Address name) throws UnknownHostException {
+        List<InetAddress> find(Address name) throws UnknownHostException {
             try {
                 last = names.find(name);
             } catch (UnknownHostException | RuntimeException unknown) {
                 if (last.isEmpty()) throw unknown;
             }
             return last;
-        }
-
-        @Override
-        public void bypassCache() {
-            names.bypassCache();
         }
     }
 
@@ -82,7 +64,7 @@ public final class GrpcNameResolver extends NameResolver {
     }
 
     /** The gRPC target URI that selects this resolver for a name. */
-    public static String target(Address name) {
+    static String target(Address name) {
         return SCHEME + ":///" + name;
     }
 

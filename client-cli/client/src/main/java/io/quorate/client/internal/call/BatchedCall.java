@@ -1,0 +1,157 @@
+package io.quorate.client.internal.call;
+
+import com.google.protobuf.MessageLite;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Piped;
+import io.quorate.client.core.PipelineMachine;
+import io.quorate.client.core.Reason;
+import io.quorate.client.internal.loop.TimerWheel;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineResult;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.TxnOperation;
+
+import java.util.List;
+
+/** A call on a stream of batches. Runs on the client's event loop. */
+public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
+
+    private static final Failure WRONG_RESULT =
+            new Failure(
+                    Outcome.UNKNOWN,
+                    Reason.PROTOCOL_BROKEN,
+                    "the result of another operation",
+                    LeaderHint.NONE);
+
+    /**
+     * The minimum bytes that each compare or operation of a transaction counts toward a batch's
+     * size. This limits how many a batch holds: the leader sends no heartbeat while it parses and
+     * checks them.
+     */
+    private static final int TXN_PART_BYTES_MIN =
+            PipelineMachine.BATCH_BYTES_MAX / PipelineMachine.BATCH_OPERATIONS_MAX;
+
+    private final ClientContext core;
+    private final BatchStream pipe;
+    private final KvMethod<?, R> verb;
+    private final PipelineOperation operation;
+    private final Piped<BatchedCall<?>> piped;
+    private final ResponseHandler<R> caller;
+    private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
+    private boolean isAdmitted;
+
+    public <Q extends MessageLite> BatchedCall(
+            BatchStream pipe,
+            CallKind kind,
+            KvMethod<Q, R> verb,
+            Q request,
+            long deadlineNanos,
+            ResponseHandler<R> caller) {
+        this.core = pipe.group.core;
+        this.pipe = pipe;
+        this.verb = verb;
+        this.operation = verb.operation(request);
+        this.caller = caller;
+        int bytes = operation.getSerializedSize();
+        if (operation.hasTxn())
+            bytes = Math.max(bytes, TXN_PART_BYTES_MIN * parts(operation.getTxn().getTxn()));
+        this.piped = new Piped<>(this, kind, bytes, System.nanoTime(), deadlineNanos);
+    }
+
+    private static int parts(io.quorate.v1.Txn txn) {
+        return txn.getComparesCount() + parts(txn.getSuccessList()) + parts(txn.getFailureList());
+    }
+
+    private static int parts(List<TxnOperation> operations) {
+        int parts = operations.size();
+        for (TxnOperation each : operations) {
+            if (each.hasTxn()) parts += parts(each.getTxn());
+        }
+        return parts;
+    }
+
+    @Override
+    public ClientContext core() {
+        return core;
+    }
+
+    @Override
+    public void run() {
+        if (core.isClosed()) {
+            caller.failed(Failures.CLIENT_IS_CLOSED);
+        } else if (Failures.isTooLarge(operation)) {
+            caller.failed(Failures.tooLarge(operation));
+        } else if (!core.tryAdmit()) {
+            caller.failed(Failures.TOO_MANY_CALLS);
+        } else {
+            isAdmitted = true;
+            core.loop.wheel.arm(timer, System.nanoTime(), piped.deadlineNanos());
+            pipe.submit(piped);
+        }
+    }
+
+    /** Cancels the call, unless it was never admitted and so has already failed. */
+    @Override
+    public void cancel() {
+        if (isAdmitted) pipe.giveUp(piped);
+    }
+
+    @Override
+    public void elapsed(long nowNanos) {
+        pipe.expired(nowNanos, piped);
+    }
+
+    /** See {@link Piped#markAsIndependent}. */
+    BatchedCall<R> independent() {
+        piped.markAsIndependent();
+        return this;
+    }
+
+    /** Ends this call with all others on its stream. */
+    void closeStream() {
+        pipe.close();
+    }
+
+    PipelineOperation operation() {
+        return operation;
+    }
+
+    /**
+     * The operation as sent to a member that may lack the writes of an earlier stream: a get
+     * becomes linearizable, unless it reads at a past revision.
+     */
+    PipelineOperation linearizableOperation() {
+        RequestContext asked = operation.getGet().getContext();
+        boolean isOfNow = !operation.hasGet() || asked.getLevel() == ConsistencyLevel.AT_REVISION;
+        if (isOfNow) return operation;
+        var latest = RequestContext.newBuilder().setKeyspace(asked.getKeyspace());
+        var get = operation.getGet().toBuilder().setContext(latest);
+        return PipelineOperation.newBuilder().setGet(get).build();
+    }
+
+    /** Completes the call with a result that is not a failure. */
+    void succeeded(PipelineResult result) {
+        end();
+        if (result.getResultCase() == verb.resultCase()) {
+            caller.decode(verb.response().apply(result));
+            caller.succeeded();
+        } else {
+            caller.failed(WRONG_RESULT);
+        }
+    }
+
+    void failed(Failure failure) {
+        end();
+        caller.failed(failure);
+    }
+
+    private void end() {
+        core.loop.wheel.disarm(timer);
+        core.callEnded();
+    }
+}

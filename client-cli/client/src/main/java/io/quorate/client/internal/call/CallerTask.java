@@ -1,0 +1,56 @@
+package io.quorate.client.internal.call;
+
+import io.grpc.Context;
+import io.quorate.client.core.Failure;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A call that is made of several steps, such as a lookup and then a request. It is made on the
+ * caller's thread and runs on the event loop. It keeps the caller's gRPC context, so that
+ * interceptors see that context in each step.
+ */
+public abstract class CallerTask implements LoopTask {
+
+    protected final ClientContext core;
+    private final Context callerContext;
+    private Optional<LoopTask> step = Optional.empty();
+    protected boolean isCancelled;
+
+    protected CallerTask(ClientContext core) {
+        this.core = core;
+        this.callerContext = core.callerContext();
+    }
+
+    @Override
+    public final ClientContext core() {
+        return core;
+    }
+
+    @Override
+    public final void cancel() {
+        isCancelled = true;
+        step.ifPresent(LoopTask::cancel);
+    }
+
+    /** Runs the next step, which {@link #cancel} ends from now on. */
+    protected final void start(LoopTask next) {
+        step = Optional.of(next);
+        next.run();
+    }
+
+    /** Continues with the result of a lookup, at once if that is known. */
+    protected final <T> void await(
+            SharedLookup<T> lookup,
+            long deadlineNanos,
+            Consumer<T> then,
+            Consumer<Failure> failed) {
+        lookup.known()
+                .ifPresentOrElse(then, () -> start(lookup.new Waiter(deadlineNanos, then, failed)));
+    }
+
+    protected final void inCallerContext(Runnable work) {
+        callerContext.run(work);
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorate.client.internal.call;
+
+import io.grpc.Metadata;
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Routing;
+import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.EpochHeader;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.RedirectHeader;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What a client's calls to one group share: its leader, streams and registrations. Owned by the
+ * event loop.
+ */
+public final class GroupHandle {
+
+    /** The most batch streams for one kind of call. */
+    private static final int PIPES_MAX = 8;
+
+    /**
+     * The most registrations that one client holds with a group. All clients share the group's
+     * table of registrations, so one client takes only a few slots, however often its user asks for
+     * one.
+     */
+    private static final int REGISTRATIONS_MAX = 16;
+
+    /** A call that waits until another call has found the leader. */
+    public interface LeaderWaiter {
+
+        /** Called when the leader has been found. */
+        void leaderFound();
+    }
+
+    public final ClientContext core;
+    public final int number;
+    public final Routing routing;
+    public final RingBatches ringBatches;
+    public final Set<LeaderWaiter> waiting = new LinkedHashSet<>();
+    private final Map<CallKind, List<BatchStream>> pipes = new EnumMap<>(CallKind.class);
+
+    /** The registrations, including pending ones, because any number of calls may come at once. */
+    private final ArrayDeque<SharedLookup<Registration>> registrations = new ArrayDeque<>();
+
+    private boolean isRing;
+    private boolean hasEnded;
+
+    /**
+     * The headers that ask a non-leader to redirect rather than forward, encoded once for the
+     * cluster {@link #directClusterId}. Calls get copies.
+     */
+    private Metadata direct;
+
+    private long directClusterId;
+
+    GroupHandle(ClientContext core, int number, Routing routing) {
+        this.core = core;
+        this.number = number;
+        this.routing = routing;
+        this.ringBatches = new RingBatches(core);
+        this.direct = encodeDirect(0);
+    }
+
+    /**
+     * Whether this is a quorum keyspace's ring. A ring has no leader, so the client treats the
+     * member that answered its last write as one.
+     */
+    public boolean isRing() {
+        return isRing;
+    }
+
+    void markAsRing() {
+        isRing = true;
+        routing.markAsRing();
+    }
+
+    /** Whether the group's keyspace was deleted. Its streams close by themselves when idle. */
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
+    void markAsEnded() {
+        hasEnded = true;
+    }
+
+    /** A new exactly-once registration, or a shared one at the limit. It registers on first use. */
+    public SharedLookup<Registration> takeRegistration() {
+        registrations.removeIf(Registration::hasExpired);
+        SharedLookup<Registration> next =
+                registrations.size() < REGISTRATIONS_MAX
+                        ? Registration.lookup(this)
+                        : registrations.remove();
+        registrations.add(next);
+        return next;
+    }
+
+    /** The headers of a call that any member serves. */
+    public Metadata headers(long clusterId) {
+        return withEpoch(groupHeaders(clusterId));
+    }
+
+    /**
+     * The headers of a call for the leader. They ask a non-leader to redirect the client, or to
+     * forward the call if the client cannot reach the leader.
+     */
+    Metadata leadersHeaders(long nowNanos) {
+        long clusterId = routing.clusterId();
+        return withEpoch(
+                routing.isHandedOn(nowNanos) ? groupHeaders(clusterId) : directHeaders(clusterId));
+    }
+
+    /** The headers that name the group of a call, and its cluster once that is known. */
+    private Metadata groupHeaders(long clusterId) {
+        var headers = new Metadata();
+        if (clusterId != 0) headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        GroupHeader.addTo(headers, number);
+        return headers;
+    }
+
+    /** The headers for a call that finds the leader itself: members redirect it, not forward it. */
+    private Metadata directHeaders(long clusterId) {
+        if (clusterId != directClusterId) {
+            directClusterId = clusterId;
+            direct = encodeDirect(clusterId);
+        }
+        var copy = new Metadata();
+        copy.merge(direct);
+        return copy;
+    }
+
+    private Metadata encodeDirect(long clusterId) {
+        Metadata headers = groupHeaders(clusterId);
+        RedirectHeader.addTo(headers);
+        return headers;
+    }
+
+    private Metadata withEpoch(Metadata ofCall) {
+        EpochHeader.addTo(ofCall, routing.epoch());
+        return ofCall;
+    }
+
+    /**
+     * The stream that calls of one kind share, so that writes and reads do not wait for each other.
+     * If a stream is stuck, new calls take another one, up to a limit.
+     */
+    BatchStream pipe(CallKind kind) {
+        List<BatchStream> ofKind = pipes.computeIfAbsent(kind, itsKind -> new ArrayList<>());
+        for (BatchStream pipe : ofKind) {
+            if (!pipe.isStuck()) return pipe;
+        }
+        if (ofKind.size() == PIPES_MAX) return ofKind.get(0);
+        var added = new BatchStream(this, kind);
+        ofKind.add(added);
+        return added;
+    }
+
+    void wakeWaiting() {
+        for (LeaderWaiter each : List.copyOf(waiting)) each.leaderFound();
+    }
+
+    void close() {
+        pipes.values().forEach(ofKind -> ofKind.forEach(BatchStream::close));
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.client.internal.call;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Endpoint;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.Member;
+import io.quorate.v1.StatusRequest;
+import io.quorate.v1.StatusResponse;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Discovers the members' addresses while the client is in use. So it finds members that have moved,
+ * even if none of them leads, and even if none stays at a configured address. It also finds out
+ * when a silent endpoint answers again. An unused client asks nothing. Owned by the event loop.
+ */
+final class MemberDiscovery {
+
+    /** How often to poll while a member is unresponsive, and the timeout of each poll. */
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The number of intervals between polls while all members respond. */
+    private static final int CALM_INTERVALS = 10;
+
+    /** How many intervals lie between two requests to a silent endpoint. */
+    private static final int PROBE_INTERVALS = 5;
+
+    private final ClientContext core;
+    private boolean isUsed;
+    private boolean isRunning;
+    private int intervals;
+    private long intervalsInAll;
+
+    MemberDiscovery(ClientContext core) {
+        this.core = core;
+    }
+
+    /** Notes that a call has begun, and starts polling if it has stopped. */
+    void markUsed() {
+        isUsed = true;
+        if (isRunning) return;
+        isRunning = true;
+        core.loop.schedule(INTERVAL_NANOS, this::intervalPassed);
+    }
+
+    private void intervalPassed() {
+        if (core.isClosed() || (!isUsed && !core.hasCalls())) {
+            isRunning = false;
+            return;
+        }
+        intervals++;
+        boolean isDue = core.routing.missesMember() || (isUsed && intervals >= CALM_INTERVALS);
+        if (isDue) requestStatus();
+        if (++intervalsInAll % PROBE_INTERVALS == 0) probeSilent();
+        isUsed = false;
+        core.loop.schedule(INTERVAL_NANOS, this::intervalPassed);
+    }
+
+    private void requestStatus() {
+        intervals = 0;
+        long deadline = System.nanoTime() + INTERVAL_NANOS;
+        var machine = new CallMachine(core.routing, CallKind.LINEARIZABLE_READ, deadline);
+        // A failed poll is ignored: the next interval brings another attempt.
+        requestStatus(machine, this::learnMembers);
+    }
+
+    /**
+     * Probes unresponsive endpoints, so that no user's call has to find out whether they are back.
+     * The responses may be stale, and are ignored.
+     */
+    private void probeSilent() {
+
+        long deadline = System.nanoTime() + INTERVAL_NANOS;
+        for (Endpoint endpoint : core.routing.configured()) {
+            if (core.routing.isSilent(endpoint))
+                requestStatus(CallMachine.askOne(core.routing, endpoint, deadline), status -> {});
+        }
+    }
+
+    private void requestStatus(CallMachine machine, Consumer<StatusResponse> then) {
+        var method = ClusterGrpc.getStatusMethod();
+        var request = StatusRequest.getDefaultInstance();
+        var handler = ResponseHandler.of(StatusResponse::getHeader, then, why -> {});
+        new UnaryCall<>(core.routes.first, method, request, machine, handler)
+                .asBackground()
+                .begin();
+    }
+
+    private void learnMembers(StatusResponse status) {
+        if (status.getHeader().getClusterId() != core.routing.clusterId()) return;
+        Map<String, String> addresses = new LinkedHashMap<>();
+        for (Member member : status.getMembersList()) {
+            if (member.getClientAddress().isEmpty()) continue;
+            addresses.put(member.getId(), member.getClientAddress());
+        }
+        core.routing.learnMembers(addresses);
+    }
+}

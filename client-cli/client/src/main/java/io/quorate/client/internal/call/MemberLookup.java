@@ -1,0 +1,215 @@
+package io.quorate.client.internal.call;
+
+import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.Reason;
+import io.quorate.client.core.Routing;
+import io.quorate.client.internal.call.MemberLinks.Path;
+import io.quorate.client.internal.call.MemberLinks.Target;
+import io.quorate.client.internal.net.Link;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.Member;
+import io.quorate.v1.StatusRequest;
+import io.quorate.v1.StatusResponse;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Finds a connection on which a given member answers. It tries the member's own address, then the
+ * client's endpoints, and sends a status request on each to see who is there. Any other member is
+ * asked to forward. If it cannot, the lookup reconnects, because a load balancer may then pick the
+ * right member. Runs on the event loop.
+ */
+final class MemberLookup {
+
+    /** The hedging delay: without a response in this time, the next connection is tried too. */
+    private static final long HEDGE_NANOS = 500_000_000L;
+
+    /**
+     * The initial limit on reconnects. It applies until some member answers; the limit then grows
+     * with the cluster's size.
+     */
+    private static final int REDIALS_FIRST = 3;
+
+    /**
+     * The limit on reconnects, as a multiple of the cluster's size. A load balancer that picks
+     * members at random misses the wanted one in all of them with a chance of 2 percent.
+     */
+    private static final int ROUNDS_MAX = 4;
+
+    private final ClientContext core;
+    private final Target target;
+    private final long deadlineNanos;
+    private final Consumer<Path> found;
+    private final Consumer<Failure> failed;
+    private final ArrayDeque<Endpoint> untried = new ArrayDeque<>();
+    private final ArrayDeque<Endpoint> balancers = new ArrayDeque<>();
+    private final Set<Probe> probes = new HashSet<>();
+    private final Set<String> met = new HashSet<>();
+    private Optional<Failure> firstFailure = Optional.empty();
+    private int dials;
+    private int redialsMax = REDIALS_FIRST;
+
+    /** The number of reconnects since the last one that reached a new member. */
+    private int redials;
+
+    private boolean isOver;
+
+    MemberLookup(
+            ClientContext core,
+            Target target,
+            long deadlineNanos,
+            Consumer<Path> found,
+            Consumer<Failure> failed) {
+        this.core = core;
+        this.target = target;
+        this.deadlineNanos = deadlineNanos;
+        this.found = found;
+        this.failed = failed;
+        untried.add(target.endpoint());
+        if (!target.member().equals(MemberLinks.ANY)) untried.addAll(otherEndpoints());
+    }
+
+    /** The other configured endpoints, without the unresponsive ones unless all are. */
+    private List<Endpoint> otherEndpoints() {
+        Routing routing = core.routing;
+        List<Endpoint> others = new ArrayList<>(routing.configured());
+        if (!others.stream().allMatch(routing::isSilent)) others.removeIf(routing::isSilent);
+        others.remove(target.endpoint());
+        return others;
+    }
+
+    /** Makes the next connection, or ends the search. */
+    void next() {
+        if (isOver) return;
+        Optional<Path> byAnother = core.memberLinks.known(target);
+        if (byAnother.isPresent()) {
+            succeed(byAnother.get());
+            return;
+        }
+        boolean mayDial = !core.isClosed() && System.nanoTime() - deadlineNanos < 0;
+        if (mayDial && !untried.isEmpty()) {
+            dial(untried.remove());
+        } else if (mayDial && !balancers.isEmpty() && redials < redialsMax) {
+            redials++;
+            dial(balancers.remove());
+        } else if (probes.isEmpty()) {
+            isOver = true;
+            failed.accept(firstFailure.orElseGet(this::notBegun));
+        }
+    }
+
+    private Failure notBegun() {
+        return core.isClosed()
+                ? Failures.CLIENT_IS_CLOSED
+                : Failures.notDone(Reason.DEADLINE_PASSED, "no answer in time");
+    }
+
+    private void dial(Endpoint endpoint) {
+        if (core.routing.mayBeBalanced(endpoint)) balancers.add(endpoint);
+        int number = ++dials;
+        core.loop.schedule(
+                HEDGE_NANOS,
+                () -> {
+                    if (dials == number) next();
+                });
+        Link link = core.links.to(endpoint).another(System.nanoTime());
+        var probe = new Probe(number, new Path(endpoint, link));
+        probes.add(probe);
+        probe.requestStatus(MemberLinks.ANY, probe::met);
+    }
+
+    private void succeed(Path path) {
+        isOver = true;
+        List.copyOf(probes).forEach(probe -> probe.call.cancel());
+        found.accept(path);
+    }
+
+    /** Sends the status requests that find out which member answers on one new connection. */
+    private final class Probe {
+        private final int number;
+        private final Path path;
+        private Call<?, ?> call;
+        private boolean isKept;
+        private boolean isNoted;
+
+        Probe(int number, Path path) {
+            this.number = number;
+            this.path = path;
+        }
+
+        void requestStatus(String member, Consumer<StatusResponse> then) {
+            var method = ClusterGrpc.getStatusMethod();
+            var request = StatusRequest.getDefaultInstance();
+            var handler = ResponseHandler.of(StatusResponse::getHeader, then, this::failed);
+            call = path.call(core.routes.first, member, deadlineNanos, method, request, handler);
+            call.asBackground().run();
+        }
+
+        private void failed(Failure why) {
+            note(why);
+            if (!why.reason().mayPass()) balancers.remove(path.endpoint());
+            giveUp();
+        }
+
+        void met(StatusResponse status) {
+            String node = status.getHeader().getNode();
+            isKept = !node.isEmpty() && core.memberLinks.offer(node, path);
+            if (target.is(node) || isOver) {
+                end(status);
+                return;
+            }
+            note(target.missed(path.endpoint(), node));
+            if (met.add(node)) redials = 0;
+            List<Member> members = status.getMembersList();
+            boolean isUp =
+                    members.stream().anyMatch(its -> target.is(its.getId()) && its.getConnected());
+            redialsMax = Math.max(redialsMax, members.size() * (isUp ? ROUNDS_MAX : 1));
+            if (isAtOwnAddress(status)) balancers.remove(path.endpoint());
+            if (isUp) requestStatus(target.member(), this::end);
+            else giveUp();
+        }
+
+        private boolean isAtOwnAddress(StatusResponse status) {
+            return status.getMembersList().stream()
+                    .filter(peer -> peer.getClientAddress().equals(path.endpoint().address()))
+                    .map(Member::getId)
+                    .toList()
+                    .equals(List.of(status.getHeader().getNode()));
+        }
+
+        /**
+         * Accepts this connection if the wanted member answered on it; a member of an older release
+         * answers itself instead of forwarding. If another lookup has found a connection meanwhile,
+         * that one is kept, because replacing it would leak it.
+         */
+        private void end(StatusResponse status) {
+            boolean hasAnother = !core.memberLinks.known(target).orElse(path).equals(path);
+            if (isOver || hasAnother || !target.is(status.getHeader().getNode())) {
+                giveUp();
+                return;
+            }
+            probes.remove(this);
+            succeed(path);
+        }
+
+        /** Records the failure to report, preferring the one from the member's own address. */
+        private void note(Failure why) {
+            boolean isFirst = number == 1 && !isNoted;
+            if (isFirst || firstFailure.isEmpty()) firstFailure = Optional.of(why);
+            isNoted = true;
+        }
+
+        private void giveUp() {
+            probes.remove(this);
+            if (!isKept) path.close();
+            next();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorate.client.internal.call;
+
+import io.quorate.v1.KeyspaceRoute;
+
+import java.util.Optional;
+
+/**
+ * Decides whether a call follows a route (the group of a keyspace) that a member reports. A
+ * partitioned member may report the route of a deleted keyspace, so the call asks other members
+ * first. If none can confirm a route, group 1, which stores the routes, has no majority. The call
+ * then follows the newest route, so that the other groups and the rings stay available. Owned by
+ * the event loop.
+ */
+public final class RouteCheck {
+
+    /** The most members to ask about a route: a majority of a cluster of seven. */
+    static final int RESPONSES_MAX = 4;
+
+    /** How long a call looks for a member that can confirm a route. */
+    static final long SEARCH_NANOS = 1_000_000_000L;
+
+    private final Routes routes;
+    private Optional<KeyspaceRoute> newest = Optional.empty();
+    private String keyspace = "";
+    private int responses;
+    private long firstNanos;
+
+    public RouteCheck(Routes routes) {
+        this.routes = routes;
+    }
+
+    /** The route to follow; empty if another member is to be asked. */
+    Optional<KeyspaceRoute> decide(long nowNanos, KeyspaceRoute route) {
+        boolean hasEnded = routes.hasEnded(route);
+        if (!hasEnded && !route.getUnconfirmed()) return follow(route);
+        if (!keyspace.equals(route.getKeyspace())) {
+            keyspace = route.getKeyspace();
+            newest = Optional.empty();
+            responses = 0;
+            firstNanos = nowNanos;
+        }
+        // A route to a deleted group is known to be stale only if it is marked unconfirmed.
+        // Otherwise it may be current: group 1 keeps the route until it frees the keyspace's name,
+        // and older releases never set the mark.
+        boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
+        if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
+            newest = Optional.of(route);
+        }
+        boolean searchesOn = ++responses < RESPONSES_MAX && nowNanos - firstNanos < SEARCH_NANOS;
+        return searchesOn ? Optional.empty() : newest.flatMap(this::follow);
+    }
+
+    private Optional<KeyspaceRoute> follow(KeyspaceRoute route) {
+        keyspace = "";
+        return Optional.of(route);
+    }
+
+    /** Whether the call follows a route, which the client then remembers. */
+    public boolean learns(KeyspaceRoute route) {
+        Optional<KeyspaceRoute> followed = decide(System.nanoTime(), route);
+        followed.ifPresent(routes::learn);
+        return followed.isPresent();
+    }
+}

@@ -1,0 +1,91 @@
+package io.quorate.client.internal.loop;
+
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The default executor for users' callbacks. It starts with one thread, and adds one whenever tasks
+ * are queued and none has finished for a while. So a callback that waits for another callback does
+ * not deadlock. Thread-safe.
+ */
+final class CallbackThreads implements Executor {
+
+    /** A thread is added when tasks are queued and none has finished for this long. */
+    private static final long STALL_MS = 10;
+
+    /** The maximum size of the thread pool. */
+    private static final int THREADS_MAX = 1_000;
+
+    /** How long an idle thread stays. */
+    private static final long IDLE_SECONDS = 10;
+
+    private final Executor later;
+    private final ThreadPoolExecutor pool;
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+    private volatile long endedBefore;
+
+    /**
+     * Uses the JDK's timer to check for stalled callbacks, because the event loop may stop while
+     * callbacks still run.
+     */
+    CallbackThreads() {
+        this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
+    }
+
+    /**
+     * @param later runs a task {@link #STALL_MS} later
+     */
+    @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // addThread raises the core size
+    CallbackThreads(Executor later) {
+        this.later = later;
+        this.pool =
+                new ThreadPoolExecutor(
+                        1,
+                        THREADS_MAX,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        new DefaultThreadFactory("quorate-callbacks", true));
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        pool.execute(task);
+        scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        if (pool.getQueue().isEmpty() || !isWatched.compareAndSet(false, true)) return;
+        endedBefore = pool.getCompletedTaskCount();
+        later.execute(this::checkForStall);
+    }
+
+    private void checkForStall() {
+        isWatched.set(false);
+        boolean isStalled = pool.getCompletedTaskCount() == endedBefore;
+        if (pool.getQueue().isEmpty()) pool.setCorePoolSize(1);
+        else if (isStalled) addThread();
+        scheduleCheck();
+    }
+
+    /**
+     * Adds a thread. Counts from the actual pool size if that exceeds the core size, as it does
+     * when blocked threads remain after the pool was shrunk.
+     */
+    private void addThread() {
+        int threads = Math.max(pool.getCorePoolSize(), pool.getPoolSize());
+        pool.setCorePoolSize(Math.min(THREADS_MAX, threads + 1));
+    }
+
+    /** The threads end once they have nothing to do. */
+    void close() {
+        pool.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+    }
+}

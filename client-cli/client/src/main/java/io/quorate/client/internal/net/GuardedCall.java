@@ -1,0 +1,188 @@
+package io.quorate.client.internal.net;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.client.internal.Log;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * A call that passes through a user's interceptors, and ends as if its connection broke when one of
+ * them throws. Otherwise it might never end. Or a stream might go on without one of its batches,
+ * whose operations would then get the results of the next. Runs on the client's event loop.
+ */
+final class GuardedCall<Q, R> extends ClientCall<Q, R> {
+
+    private final Executor loop;
+    private final Channel channel;
+    private final Function<Channel, ClientCall<Q, R>> intercept;
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private volatile Optional<ClientCall<?, ?>> onWire = Optional.empty();
+    private ClientCall<Q, R> intercepted;
+    private Listener<R> listener;
+
+    /**
+     * @param intercept makes the call on a channel, through the interceptors
+     */
+    private GuardedCall(
+            Executor loop, Channel channel, Function<Channel, ClientCall<Q, R>> intercept) {
+        this.loop = loop;
+        this.channel = channel;
+        this.intercept = intercept;
+    }
+
+    /**
+     * Combines a user's interceptors into one that never throws, or none if there are none. The
+     * last runs first, as in gRPC.
+     *
+     * @param loop runs a task on the event loop, after the current one
+     */
+    static List<ClientInterceptor> around(List<ClientInterceptor> interceptors, Executor loop) {
+        if (interceptors.isEmpty()) return List.of();
+        return List.of(
+                new ClientInterceptor() {
+                    @Override
+                    public <A, B> ClientCall<A, B> interceptCall(
+                            MethodDescriptor<A, B> method, CallOptions options, Channel next) {
+                        return new GuardedCall<>(
+                                loop,
+                                next,
+                                wire ->
+                                        ClientInterceptors.intercept(wire, interceptors)
+                                                .newCall(method, options));
+                    }
+                });
+    }
+
+    @Override
+    public void start(Listener<R> told, Metadata headers) {
+        listener = told;
+        guard(
+                () -> {
+                    intercepted = intercept.apply(new Behind());
+                    intercepted.start(new UntilOver(), headers);
+                });
+    }
+
+    @Override
+    public void request(int messages) {
+        guard(() -> intercepted.request(messages));
+    }
+
+    @Override
+    public void sendMessage(Q message) {
+        guard(() -> intercepted.sendMessage(message));
+    }
+
+    @Override
+    public void halfClose() {
+        guard(() -> intercepted.halfClose());
+    }
+
+    @Override
+    public void cancel(String message, Throwable cause) {
+        guard(() -> intercepted.cancel(message, cause));
+    }
+
+    @Override
+    public boolean isReady() {
+        try {
+            return !isOver.get() && intercepted.isReady();
+        } catch (RuntimeException | Error thrown) {
+            fail(thrown);
+            return false;
+        }
+    }
+
+    private void guard(Runnable step) {
+        try {
+            if (!isOver.get()) step.run();
+        } catch (RuntimeException | Error thrown) {
+            fail(thrown);
+        }
+    }
+
+    /**
+     * Fails the call. The listener is notified in a later task, because its own code may be running
+     * right now.
+     */
+    private void fail(Throwable thrown) {
+        Log.warn("An interceptor of gRPC calls threw, so the attempt fails", thrown);
+        if (isOver.getAndSet(true)) return;
+        Status why =
+                Status.INTERNAL.withDescription("an interceptor threw " + thrown).withCause(thrown);
+        loop.execute(
+                () -> {
+                    onWire.ifPresent(Link::cancel);
+                    listener.onClose(why, new Metadata());
+                });
+    }
+
+    /** A listener that drops all events once the call has ended. */
+    private final class UntilOver extends Listener<R> {
+
+        @Override
+        public void onReady() {
+            if (!isOver.get()) listener.onReady();
+        }
+
+        @Override
+        public void onMessage(R message) {
+            if (!isOver.get()) listener.onMessage(message);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            if (!isOver.getAndSet(true)) listener.onClose(status, trailers);
+        }
+    }
+
+    /** The underlying channel, which the user's interceptors wrap. */
+    private final class Behind extends Channel {
+
+        @Override
+        public String authority() {
+            return channel.authority();
+        }
+
+        @Override
+        public <A, B> ClientCall<A, B> newCall(MethodDescriptor<A, B> method, CallOptions options) {
+            return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
+                @Override
+                public void start(Listener<B> theirs, Metadata headers) {
+                    onWire = Optional.of(this);
+                    super.start(new GuardedClose<>(theirs), headers);
+                }
+            };
+        }
+    }
+
+    /** Catches exceptions from {@code onClose}. gRPC itself handles the other listener methods. */
+    private final class GuardedClose<B> extends SimpleForwardingClientCallListener<B> {
+
+        GuardedClose(Listener<B> theirs) {
+            super(theirs);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            try {
+                super.onClose(status, trailers);
+            } catch (RuntimeException | Error thrown) {
+                fail(thrown);
+            }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.quorate.client.internal.route;
+
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.Floors;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.CallerTask;
+import io.quorate.client.internal.call.ClientContext;
+import io.quorate.client.internal.call.Failures;
+import io.quorate.client.internal.call.Failures.NotSentException;
+import io.quorate.client.internal.call.GroupHandle;
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.Registration;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Routes a call to the group of its keyspace. If a group answers that the keyspace is not there,
+ * and did nothing, the call is remade for the group that has it now. No group but group 1 is asked
+ * twice. Runs on the client's event loop.
+ *
+ * @param <C> the call within one group
+ */
+public final class RoutedCall<C extends LoopTask> extends CallerTask {
+
+    private final String keyspace;
+    private final OptionalInt given;
+    private final RoutingMode mode;
+    private final Optional<GroupRegistrations> registrations;
+    private final Function<GroupLeg, C> maker;
+    private final Consumer<Failure> failed;
+    private final long deadlineNanos;
+    private Map<Integer, Failure> refusals = Map.of();
+
+    private Optional<C> call = Optional.empty();
+    private GroupHandle group;
+
+    /** The call's place in the order in which the client's calls began on the event loop. */
+    long turn;
+
+    /**
+     * @param given the group of the call; empty if the client has to find that of the keyspace
+     * @param registrations present if the call needs an exactly-once registration
+     * @param maker creates the call for one group; may throw a {@link NotSentException}
+     * @param failed is called if the call fails before it is sent to a group, or while it is
+     *     rerouted
+     */
+    public RoutedCall(
+            ClientContext core,
+            String keyspace,
+            OptionalInt given,
+            long deadlineNanos,
+            RoutingMode mode,
+            Optional<GroupRegistrations> registrations,
+            Function<GroupLeg, C> maker,
+            Consumer<Failure> failed) {
+        super(core);
+        this.keyspace = keyspace;
+        this.given = given;
+        this.mode = mode;
+        this.registrations = registrations;
+        this.maker = maker;
+        this.failed = failed;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    @Override
+    public void run() {
+        if (core.isClosed()) {
+            failed.accept(Failures.CLIENT_IS_CLOSED);
+            return;
+        }
+        turn = core.routes.nextTurn();
+
+        if (given.isPresent()) enter(given.getAsInt());
+        else if (triesFirstGroup()) enter(Floors.FIRST_GROUP);
+        else find();
+    }
+
+    /**
+     * Whether to send the call to group 1 without looking up the keyspace's group. The client does
+     * not guess under load, when a wrong guess would get many calls refused.
+     */
+    private boolean triesFirstGroup() {
+        return switch (mode) {
+            case GUESSED -> !core.isBatchingWorthwhile() && core.routes.known(keyspace).isEmpty();
+            case BY_DIRECTORY -> true;
+            case KNOWN, CONFIRMED, EXISTING -> false;
+        };
+    }
+
+    private void find() {
+
+        boolean asksAnew = mode == RoutingMode.CONFIRMED || mode == RoutingMode.EXISTING;
+        var lookup = asksAnew ? core.routes.confirmed(keyspace) : core.routes.of(keyspace);
+        await(lookup, deadlineNanos, this::enter, this::lookupFailed);
+    }
+
+    private void enter(int number) {
+        if (refusals.containsKey(number)) {
+            failed.accept(refusals.get(number));
+            return;
+        }
+        group = core.routes.group(number);
+        if (registrations.isEmpty()) send(Optional.empty());
+        else
+            await(
+                    registrations.get().in(group),
+                    deadlineNanos,
+                    this::registered,
+                    this::lookupFailed);
+    }
+
+    private void registered(Registration there) {
+        registrations.orElseThrow().registered(group, there);
+        send(Optional.of(there));
+    }
+
+    /** Handles a failed route lookup or, if the group is already known, a failed registration. */
+    private void lookupFailed(Failure why) {
+        if (group == null && firstGroupStandsIn(why)) enter(Floors.FIRST_GROUP);
+        else if (group == null || !reroutes(why)) failed.accept(why);
+    }
+
+    /**
+     * Whether a call goes to group 1 although its keyspace no longer exists. All keyspaces of group
+     * 1 share its leases and history, which therefore outlive them. False if the keyspace had its
+     * own group.
+     */
+    private boolean firstGroupStandsIn(Failure why) {
+        boolean isMissing =
+                why.reason() == Reason.KEYSPACE_NOT_FOUND || why.reason() == Reason.INVALID;
+        return isMissing && mode != RoutingMode.EXISTING && !core.routes.hadOwnGroup(keyspace);
+    }
+
+    private void send(Optional<Registration> registration) {
+        var leg = new GroupLeg(group, registration, deadlineNanos, Optional.of(this));
+        try {
+            inCallerContext(() -> call = Optional.of(maker.apply(leg)));
+        } catch (NotSentException notSent) {
+            failed.accept(notSent.failure);
+        }
+        call.ifPresent(this::start);
+    }
+
+    /** See {@link GroupLeg#reroutes}. */
+    boolean reroutes(Failure why) {
+        if (given.isPresent()) return false;
+        int asked = group.number;
+        boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
+        // "Lease not found" may mean that the keyspace has moved to another group. A lease request
+        // names no keyspace, so group 1 cannot report the move.
+        boolean mayBeOld =
+                asked == Floors.FIRST_GROUP
+                        && mode == RoutingMode.KNOWN
+                        && why.reason() == Reason.LEASE_NOT_FOUND;
+        if (!isMissing && !mayBeOld) return false;
+        core.routes.invalidate(keyspace, asked);
+        boolean isNowhere =
+                isMissing && asked == Floors.FIRST_GROUP && core.routes.known(keyspace).isEmpty();
+        if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
+        refusals = new HashMap<>(refusals);
+        // Let the call ask group 1 again: the group that it redirected to was deleted, and the
+        // keyspace may have been recreated in group 1.
+        if (asked != Floors.FIRST_GROUP) refusals.remove(Floors.FIRST_GROUP);
+        refusals.put(asked, why);
+        group = null;
+        call = Optional.empty();
+        find();
+        return true;
+    }
+
+    /**
+     * Runs an action on the call to the current group, if there is one. May be called from any
+     * thread.
+     */
+    public void onCurrentLeg(Consumer<C> action) {
+        core.loop.execute(() -> call.ifPresent(action));
+    }
+}
