@@ -25,7 +25,6 @@ public final class Auth {
     private final AccountsCalls calls;
 
     Auth(KvClient client) {
-
         this.calls = new AccountsCalls(client);
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 /** An immutable string of bytes, a key or a value, ordered as unsigned bytes. */
 public final class Bytes implements Comparable<Bytes> {
 
-    /** No bytes. */
+    /** The empty string of bytes. */
     public static final Bytes EMPTY = new Bytes(ByteString.EMPTY);
 
     private final ByteString bytes;
@@ -50,7 +50,7 @@ public final class Bytes implements Comparable<Bytes> {
         return of(bytes.concat(others.bytes));
     }
 
-    /** How many bytes. */
+    /** The length in bytes. */
     public int size() {
         return bytes.size();
     }

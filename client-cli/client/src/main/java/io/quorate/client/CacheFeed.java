@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  */
 final class CacheFeed {
 
+    /** How often the cache proves its freshness within one staleness bound. */
     private static final int RENEWALS_PER_BOUND = 3;
 
     /** The longest pause after a failed renewal. */

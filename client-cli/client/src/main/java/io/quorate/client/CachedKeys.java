@@ -120,12 +120,12 @@ final class CachedKeys {
                 Optional.empty());
     }
 
-    /** See {@link CacheLease#renew}. */
+    /** Records the revision that a linearizable read returned, which proves the keys fresh. */
     void renew(CacheLease.Moment sent, long revision) {
         change(() -> lease.ifPresent(its -> its.renew(sent, revision)));
     }
 
-    /** See {@link CacheLease#lagNanos}. On the event loop. */
+    /** How long the keys have lacked a revision that the cluster has. Runs on the event loop. */
     long lagNanos() {
         return lease.map(its -> its.lagNanos(now())).orElse(0L);
     }

@@ -24,17 +24,13 @@ import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
-import io.quorate.v1.MultiTxnRequest;
-import io.quorate.v1.MultiTxnResponse;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UpdateRequest;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -118,69 +114,29 @@ record CallFactory(
                 this, txn, metrics.counting(KvGrpc.getMultiTxnMethod(), completion));
     }
 
-    /** Creates the call of a transaction across keyspaces. The options name its coordinator. */
-    LoopTask atCoordinator(MultiTxnRequest parts, ResponseHandler<MultiTxnResponse> caller) {
-        return routed(
-                RoutingMode.KNOWN, registrations, leg -> multiTxn(leg, parts, caller), caller);
-    }
-
-    private LoopTask multiTxn(
-            GroupLeg leg, MultiTxnRequest parts, ResponseHandler<MultiTxnResponse> caller) {
-        var method = KvGrpc.getMultiTxnMethod();
-        var request = parts.toBuilder().setContext(options.context());
-        if (leg.registration().isEmpty())
-            return leg.call(CallKind.WRITE, method, request.build(), caller);
-        var numbered = leg.registration().get().next(options.context(), caller);
-        request.setContext(numbered.context());
-        return leg.call(CallKind.WRITE_ONCE, method, request.build(), numbered);
-    }
-
     LoopTask range(RangeQuery query, Completion<? super RangeResult> completion) {
-        return collected(
-                Requests.range(options, query),
-                (last, kvs) -> new RangeResult(last.header(), kvs, last.more()),
-                completion);
+        var counting = metrics.<RangeResult>counting(KvGrpc.getRangeMethod(), completion);
+        return RangeCollector.ofKeys(counting).read(this, Requests.range(options, query));
     }
 
     LoopTask count(RangeQuery query, Completion<? super CountResult> completion) {
-        return collected(
-                Requests.count(options, query),
-                (last, kvs) -> new CountResult(last.header(), last.count(), last.more()),
-                completion);
-    }
-
-    private <T> LoopTask collected(
-            RangeRequest request,
-            BiFunction<RangePage, List<KeyValue>, T> result,
-            Completion<? super T> completion) {
-        var collector =
-                new RangeCollector<T>(
-                        result, metrics.counting(KvGrpc.getRangeMethod(), completion));
-        LoopTask call = ranged(request, collector);
-        collector.cancelledBy(call::cancelFromOutside);
-        return call;
+        var counting = metrics.<CountResult>counting(KvGrpc.getRangeMethod(), completion);
+        return RangeCollector.ofCount(counting).read(this, Requests.count(options, query));
     }
 
     /** Creates a range read that passes its pages to a sink, one by one. */
     RoutedCall<RangeCall> pages(RangeQuery query, RangeCall.Sink sink) {
-        return ranged(Requests.range(options, query), sink);
+        return pages(Requests.range(options, query), sink);
     }
 
-    private RoutedCall<RangeCall> ranged(RangeRequest request, RangeCall.Sink sink) {
-        return streaming(
-                leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink), sink::failed);
-    }
-
-    /**
-     * Routes a call whose responses come as a stream, so that its reader can pause and resume it.
-     */
-    <C extends LoopTask> RoutedCall<C> streaming(
-            Function<GroupLeg, C> maker, Consumer<KvException> failed) {
+    RoutedCall<RangeCall> pages(RangeRequest request, RangeCall.Sink sink) {
+        Function<GroupLeg, RangeCall> maker =
+                leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink);
         return lookedUp(
                 RoutingMode.GUESSED,
                 Optional.empty(),
                 maker,
-                why -> failed.accept(KvException.of(why)));
+                why -> sink.failed(KvException.of(why)));
     }
 
     private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
@@ -211,20 +167,16 @@ record CallFactory(
             Q request,
             ResponseHandler<R> caller,
             Function<GroupLeg, LoopTask> inRing) {
-        if (kind == CallKind.WRITE && registrations.isPresent())
-            return routed(
-                    RoutingMode.KNOWN,
-                    registrations,
-                    leg -> numbered(leg, verb, request, caller),
-                    caller);
+        boolean isNumbered = kind == CallKind.WRITE && registrations.isPresent();
         Function<GroupLeg, LoopTask> maker =
-                leg ->
-                        pipeline.isEmpty() && leg.group().isRing()
-                                ? inRing.apply(leg)
-                                : inGroup(leg, kind, verb, request, leg.ending(caller));
+                leg -> {
+                    if (isNumbered) return numbered(leg, verb, request, caller);
+                    if (pipeline.isEmpty() && leg.group().isRing()) return inRing.apply(leg);
+                    return inGroup(leg, kind, verb, request, leg.ending(caller));
+                };
         // Like writes, pipelined reads wait for the group lookup and the exactly-once registration,
         // so that they overtake no write.
-        return pipeline.isPresent()
+        return isNumbered || pipeline.isPresent()
                 ? routed(RoutingMode.KNOWN, registrations, maker, caller)
                 : routed(RoutingMode.GUESSED, Optional.empty(), maker, caller);
     }
@@ -279,13 +231,13 @@ record CallFactory(
 
     private <Q extends MessageLite, R> LoopTask toMember(
             String address, MethodDescriptor<Q, R> method, Q request, ResponseHandler<R> caller) {
-        String member = options.member();
+        String id = options.member();
         Function<GroupLeg, LoopTask> maker =
                 leg ->
                         new MemberRequest<>(
                                 leg.group(),
                                 leg.deadlineNanos(),
-                                member,
+                                id,
                                 address,
                                 method,
                                 request,
@@ -338,14 +290,13 @@ record CallFactory(
      * also registers the client with that group for exactly-once writes.
      */
     PreparedCall<Integer> reach(RoutingMode mode, Optional<GroupRegistrations> with) {
-        return new PreparedCall<>(
-                core,
-                end ->
-                        lookedUp(
-                                mode,
-                                with,
-                                leg -> new Reached(core, leg.group().number, end),
-                                why -> end.failed(KvException.of(why))));
+        return new PreparedCall<>(core, end -> reach(mode, with, end));
+    }
+
+    private LoopTask reach(
+            RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> caller) {
+        Function<GroupLeg, LoopTask> maker = leg -> new Reached(core, leg.group().number, caller);
+        return lookedUp(mode, with, maker, why -> caller.failed(KvException.of(why)));
     }
 
     /** A call that sends nothing, and only reports the group that it was routed to. */
@@ -369,10 +320,8 @@ record CallFactory(
         return new ResponseDecoder<>(reader, metrics.<T>counting(method, completion));
     }
 
-    /**
-     * Creates a call at once if it needs no lookup of its group and no exactly-once registration.
-     */
-    private LoopTask routed(
+    /** As {@link #lookedUp}, but creates the call at once if nothing has to be looked up. */
+    LoopTask routed(
             RoutingMode mode,
             Optional<GroupRegistrations> with,
             Function<GroupLeg, LoopTask> maker,
@@ -391,7 +340,8 @@ record CallFactory(
         }
     }
 
-    private <C extends LoopTask> RoutedCall<C> lookedUp(
+    /** Creates a call that first finds its group on the event loop, and may be rerouted. */
+    <C extends LoopTask> RoutedCall<C> lookedUp(
             RoutingMode mode,
             Optional<GroupRegistrations> with,
             Function<GroupLeg, C> maker,

@@ -19,7 +19,6 @@ final class CallFutures {
     /** A blocking wait for a result, which can be interrupted. */
     interface Wait<T> {
 
-        /** Blocks until the result is there. */
         T await() throws InterruptedException;
     }
 

@@ -71,7 +71,6 @@ public final class CoalescingWatch implements AutoCloseable {
 
     /** Starts reading all keys, linearizably, so that the state includes every delivered change. */
     private void beginState() {
-
         hasPage = false;
         RangePages pages = client.linearizable().pages(range(query.keys()));
         goOnWith(new Source(() -> page(pages), pages::close));

@@ -50,7 +50,7 @@ public sealed interface Consistency {
         return new Bounded(staleness);
     }
 
-    /** See {@link #LINEARIZABLE}. */
+    /** The level {@link #LINEARIZABLE}: a read sees every write acknowledged before it began. */
     record Linearizable() implements Consistency {
 
         @Override
@@ -59,7 +59,7 @@ public sealed interface Consistency {
         }
     }
 
-    /** See {@link #EVENTUAL}. */
+    /** The level {@link #EVENTUAL}: a read sees what the answering member has applied. */
     record Eventual() implements Consistency {
 
         @Override
@@ -68,7 +68,7 @@ public sealed interface Consistency {
         }
     }
 
-    /** See {@link #atRevision}. */
+    /** The level {@link #atRevision}: a read sees the state exactly as of one revision. */
     record AtRevision(long revision) implements Consistency {
 
         public AtRevision {
@@ -84,7 +84,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * See {@link #session}. In a response, the token is already advanced past that response.
+     * The level {@link #session}: a read sees at least what a session has seen. In a response, the
+     * token already includes that response.
      *
      * @param guarantees the guarantees that the read asked for
      */
@@ -104,7 +105,10 @@ public sealed interface Consistency {
         }
     }
 
-    /** See {@link #bounded}. In a response, the staleness bound that was met, which may be zero. */
+    /**
+     * The level {@link #bounded}: a read is at most this stale. In a response it is the bound that
+     * was met, which may be zero.
+     */
     record Bounded(Duration staleness) implements Consistency {
 
         private static final Duration MIN = Duration.ofMillis(1);

@@ -29,7 +29,7 @@ public final class Digests {
         return compared().await();
     }
 
-    /** As {@link #compare}, without waiting for it. */
+    /** Compares the members' states, as {@link #compare} does, without waiting. */
     public CompletableFuture<DigestComparison> compareAsync() {
         return compared().async();
     }

@@ -43,7 +43,7 @@ public final class Elections {
                 client, LockAcquisition.acquire(client, spec(name, value)).orElseThrow());
     }
 
-    /** Stands for election. */
+    /** Stands for election without blocking. Cancelling the future withdraws the candidate. */
     public CompletableFuture<Leadership> campaignAsync(Bytes name, Bytes value) {
         return led(LockAcquisition.start(client, spec(name, value)));
     }

@@ -33,7 +33,7 @@ public final class History {
         return compacted(revision).await();
     }
 
-    /** As {@link #compact}. */
+    /** Removes the history before a revision, as {@link #compact} does, without waiting. */
     public CompletableFuture<CompactResult> compactAsync(long revision) {
         return compacted(revision).async();
     }

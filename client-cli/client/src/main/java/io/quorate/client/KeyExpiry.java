@@ -7,20 +7,20 @@ import java.util.concurrent.TimeUnit;
  * When a key expires, unless it is put again: with a lease, or after a time to live.
  *
  * @param lease the key expires with this lease; 0: with none
- * @param ttl the key expires after this time; zero: never
+ * @param ttlMs the key expires after this many milliseconds; 0: never
  */
-record KeyExpiry(long lease, Duration ttl) {
+record KeyExpiry(long lease, long ttlMs) {
 
-    static final KeyExpiry NEVER = new KeyExpiry(0, Duration.ZERO);
+    static final KeyExpiry NEVER = new KeyExpiry(0, 0);
 
     static KeyExpiry of(long lease) {
-        return new KeyExpiry(lease, Duration.ZERO);
+        return new KeyExpiry(lease, 0);
     }
 
-    /** Refuses a time to live that is out of bounds. */
+    /** Refuses a time to live below a millisecond. The server checks the exact bounds. */
     static KeyExpiry of(Duration ttl) {
-        if (TimeUnit.MILLISECONDS.convert(ttl) < 1)
-            throw KvException.invalid("a time to live is 1 s to 30 days");
-        return new KeyExpiry(0, ttl);
+        long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
+        if (ttlMs < 1) throw KvException.invalid("a time to live is 1 s to 30 days");
+        return new KeyExpiry(0, ttlMs);
     }
 }

@@ -217,7 +217,6 @@ public final class Keyspaces {
      * group of its own, that is deleted too.
      */
     public KeyspaceResult delete(String name) {
-
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
         KeyspaceResult deleted = change(name, KeyspacesGrpc.getDeleteMethod(), request);
         client.execute(() -> client.core.routes.deleted(name));

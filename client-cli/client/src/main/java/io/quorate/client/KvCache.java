@@ -35,7 +35,7 @@ public final class KvCache implements AutoCloseable {
                     Reason.UNSUPPORTED);
 
     /**
-     * What a cache has done so far.
+     * The statistics of a cache.
      *
      * @param hits reads that it has served from memory
      * @param misses reads that it has passed to the cluster

@@ -109,7 +109,7 @@ public final class Leases {
         return call(CallKind.WRITE, LeasesGrpc.getRevokeMethod(), request, Wire::revoked).await();
     }
 
-    /** The leases that have not ended, ascending. */
+    /** Lists the ids of the leases that have not ended, ascending. */
     public LeaseList list() {
         var method = LeasesGrpc.getListMethod();
         var request = ListLeasesRequest.getDefaultInstance();

@@ -120,7 +120,7 @@ final class LockAcquisition {
     }
 
     private void cancelled(Throwable failure) {
-        if (failure instanceof CancellationException cancelled) fail(cancelled);
+        if (failure instanceof CancellationException) fail(failure);
     }
 
     private void queue(LeaseKeepAlive granted) {

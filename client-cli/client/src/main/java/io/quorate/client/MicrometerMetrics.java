@@ -46,26 +46,18 @@ public final class MicrometerMetrics extends ClientMetrics {
     /** Registers the client's meters in a registry. */
     public MicrometerMetrics(MeterRegistry registry) {
         this.registry = registry;
-        this.reconnects =
-                Counter.builder("quorate.client.reconnects")
-                        .description("Connections that took the place of earlier ones")
-                        .register(registry);
+        this.reconnects = counter("reconnects", "Connections that took the place of earlier ones");
         this.leasesLost =
-                Counter.builder("quorate.client.leases.lost")
-                        .description("Leases that were lost, with their locks and leaderships")
-                        .register(registry);
-        this.cacheHits = cacheReads("hit");
-        this.cacheMisses = cacheReads("miss");
-        this.cacheLoads =
-                Counter.builder("quorate.client.cache.loads")
-                        .description("Loads of all keys of a cache")
-                        .register(registry);
+                counter("leases.lost", "Leases that were lost, with their locks and leaderships");
+        this.cacheHits = counter("cache.reads", "Reads of caches", "result", "hit");
+        this.cacheMisses = counter("cache.reads", "Reads of caches", "result", "miss");
+        this.cacheLoads = counter("cache.loads", "Loads of all keys of a cache");
     }
 
-    private Counter cacheReads(String result) {
-        return Counter.builder("quorate.client.cache.reads")
-                .description("Reads of caches")
-                .tag("result", result)
+    private Counter counter(String name, String description, String... tags) {
+        return Counter.builder("quorate.client." + name)
+                .description(description)
+                .tags(tags)
                 .register(registry);
     }
 

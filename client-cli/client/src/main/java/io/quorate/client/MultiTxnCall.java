@@ -1,12 +1,19 @@
 package io.quorate.client;
 
+import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.CallerTask;
 import io.quorate.client.internal.call.Failures;
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.ResponseHandler;
+import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.RoutingMode;
+import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.MultiTxnResponse;
+import io.quorate.v1.RequestContext;
 
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Routes a transaction across keyspaces to its coordinator, the lowest-numbered of their groups. If
@@ -23,8 +31,8 @@ import java.util.function.Consumer;
 final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult> {
 
     private final CallFactory calls;
-    private final MultiTxn txn;
-    private final MultiTxnRequest request;
+    private final MultiTxnRequest.Builder request;
+    private final ResponseHandler<MultiTxnResponse> decoder;
     private final List<String> keyspaces;
     private final Completion<? super MultiTxnResult> caller;
     private final long deadlineNanos;
@@ -34,7 +42,7 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
     MultiTxnCall(CallFactory calls, MultiTxn txn, Completion<? super MultiTxnResult> caller) {
         super(calls.core());
         this.calls = calls;
-        this.txn = txn;
+        this.decoder = new ResponseDecoder<>(response -> new MultiTxnResult(txn, response), this);
         this.request = Requests.multiTxn(txn);
         this.keyspaces = txn.parts().stream().map(MultiTxn.Part::keyspace).toList();
         this.caller = caller;
@@ -80,16 +88,24 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
         boolean hasRing =
                 groups.values().stream().anyMatch(group -> core.routes.group(group).isRing());
         int coordinator = hasRing ? Groups.FIRST : Collections.min(groups.values());
-        RequestOptions there = calls.options().withGroup(coordinator);
-        there = there.withTimeoutNanos(deadlineNanos - System.nanoTime());
-        var decoder =
-                new ResponseDecoder<MultiTxnResponse, MultiTxnResult>(
-                        response -> new MultiTxnResult(txn, response), this);
+        long leftNanos = deadlineNanos - System.nanoTime();
+        RequestOptions there = calls.options().withGroup(coordinator).withTimeoutNanos(leftNanos);
+        CallFactory inGroup = calls.with(there, calls.registrations());
+        Function<GroupLeg, LoopTask> maker = leg -> call(leg, there.context());
         try {
-            start(calls.with(there, calls.registrations()).atCoordinator(request, decoder));
+            start(inGroup.routed(RoutingMode.KNOWN, calls.registrations(), maker, decoder));
         } catch (KvException notSent) {
             caller.failed(notSent);
         }
+    }
+
+    private LoopTask call(GroupLeg leg, RequestContext context) {
+        var method = KvGrpc.getMultiTxnMethod();
+        if (leg.registration().isEmpty())
+            return leg.call(CallKind.WRITE, method, request.setContext(context).build(), decoder);
+        var numbered = leg.registration().get().next(context, decoder);
+        request.setContext(numbered.context());
+        return leg.call(CallKind.WRITE_ONCE, method, request.build(), numbered);
     }
 
     @Override

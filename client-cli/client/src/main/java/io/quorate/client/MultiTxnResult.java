@@ -41,10 +41,8 @@ public final class MultiTxnResult implements CallResult {
         MultiTxn.Part part = txn.parts().get(response.getFailed().getPart());
         int index = response.getFailed().getCompare();
         headers.put(part.keyspace(), Wire.header(response.getFailed().getHeader()));
-        this.failed =
-                Optional.of(
-                        new FailedCompare(
-                                part.keyspace(), index, part.txn().compares().get(index)));
+        Compare compare = part.txn().compares().get(index);
+        this.failed = Optional.of(new FailedCompare(part.keyspace(), index, compare));
     }
 
     /** The header of the group that has coordinated the transaction. */
@@ -84,12 +82,9 @@ public final class MultiTxnResult implements CallResult {
         if (!succeeded() || !headers.containsKey(name))
             throw new IllegalArgumentException("no part was done in keyspace '" + name + "'");
         if (parts.containsKey(name)) return parts.get(name);
+        String why = "the results were too large to keep";
         throw KvException.of(
-                new Failure(
-                        Outcome.DONE,
-                        Reason.ANSWER_NOT_KEPT,
-                        "the results were too large to keep",
-                        LeaderHint.NONE));
+                new Failure(Outcome.DONE, Reason.ANSWER_NOT_KEPT, why, LeaderHint.NONE));
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Observation implements AutoCloseable {
 
     private final KvClient client;
-
     private final Bytes name;
     private final ElectionListener listener;
     private final ListenerDispatcher dispatcher;
@@ -31,7 +30,6 @@ public final class Observation implements AutoCloseable {
 
     Observation(KvClient client, Bytes name, ElectionListener listener) {
         this.client = client;
-
         this.name = name;
         this.listener = listener;
         this.dispatcher =

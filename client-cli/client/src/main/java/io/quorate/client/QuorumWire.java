@@ -75,14 +75,13 @@ final class QuorumWire {
                 ring.getConflicts(),
                 List.copyOf(ring.getAwaitedList()),
                 ring.getVersion(),
-                ring.hasTarget()
-                        ? Optional.of(
-                                new Ring.Target(
-                                        ring.getTarget().getCopies(),
-                                        ring.getTarget().getR(),
-                                        ring.getTarget().getW(),
-                                        List.copyOf(ring.getTargetReplicasList())))
-                        : Optional.empty());
+                ring.hasTarget() ? Optional.of(target(ring)) : Optional.empty());
+    }
+
+    private static Ring.Target target(RingDescription ring) {
+        var target = ring.getTarget();
+        List<String> replicas = List.copyOf(ring.getTargetReplicasList());
+        return new Ring.Target(target.getCopies(), target.getR(), target.getW(), replicas);
     }
 
     static QuorumReceipt receipt(io.quorate.v1.QuorumReceipt receipt) {

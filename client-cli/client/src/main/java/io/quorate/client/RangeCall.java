@@ -35,7 +35,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         /** The last page has come. */
         void ended();
 
-        /** The range has failed. */
+        /** The read has failed, so the pages so far are not the whole range. */
         void failed(KvException why);
     }
 

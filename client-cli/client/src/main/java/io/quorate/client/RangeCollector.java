@@ -1,5 +1,8 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.v1.RangeRequest;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,20 +20,29 @@ final class RangeCollector<T> implements RangeCall.Sink {
     private final List<KeyValue> kvs = new ArrayList<>();
     private Optional<RangePage> last = Optional.empty();
     private long bytes;
-    private Runnable cancel = () -> {};
+    private Optional<LoopTask> call = Optional.empty();
 
-    /**
-     * @param result makes the result from the last page and the keys of all pages
-     */
-    RangeCollector(
+    private RangeCollector(
             BiFunction<RangePage, List<KeyValue>, T> result, Completion<? super T> completion) {
         this.result = result;
         this.completion = completion;
     }
 
-    /** Sets how to end the range if it becomes too large. */
-    void cancelledBy(Runnable canceller) {
-        cancel = canceller;
+    static RangeCollector<RangeResult> ofKeys(Completion<? super RangeResult> completion) {
+        return new RangeCollector<>(
+                (last, kvs) -> new RangeResult(last.header(), kvs, last.more()), completion);
+    }
+
+    static RangeCollector<CountResult> ofCount(Completion<? super CountResult> completion) {
+        return new RangeCollector<>(
+                (last, kvs) -> new CountResult(last.header(), last.count(), last.more()),
+                completion);
+    }
+
+    /** Creates the call that feeds this collector. It is cancelled if the range is too large. */
+    LoopTask read(CallFactory calls, RangeRequest request) {
+        call = Optional.of(calls.pages(request, this));
+        return call.get();
     }
 
     @Override
@@ -43,7 +55,7 @@ final class RangeCollector<T> implements RangeCall.Sink {
     public boolean page(RangePage page) {
         for (KeyValue kv : page.kvs()) bytes += kv.key().size() + kv.value().size();
         if (isTooLarge()) {
-            cancel.run();
+            call.ifPresent(LoopTask::cancelFromOutside);
             return false;
         }
         kvs.addAll(page.kvs());

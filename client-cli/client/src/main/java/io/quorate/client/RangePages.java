@@ -25,7 +25,6 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     }
 
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
-
     private final long timeoutNanos;
     private final RoutedCall<RangeCall> call;
     private Optional<Signal> ahead = Optional.empty();

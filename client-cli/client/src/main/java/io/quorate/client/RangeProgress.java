@@ -73,12 +73,7 @@ final class RangeProgress {
         if (!isInKeyOrder) repeatedKeys -= seen;
         if (seen == kvs.size() && !page.last()) return Optional.empty();
         Header header = page.header().quorum().isPresent() ? page.header() : first.orElseThrow();
-        return Optional.of(
-                new RangePage(
-                        header,
-                        kvs.subList(seen, kvs.size()),
-                        page.last(),
-                        page.more(),
-                        page.count()));
+        List<KeyValue> rest = kvs.subList(seen, kvs.size());
+        return Optional.of(new RangePage(header, rest, page.last(), page.more(), page.count()));
     }
 }

@@ -16,8 +16,6 @@ import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.WatchFilter;
 import io.quorate.v1.WatchRequest;
 
-import java.util.concurrent.TimeUnit;
-
 /** Builds the protocol's requests, and refuses those that are too large for a server. */
 final class Requests {
 
@@ -30,14 +28,14 @@ final class Requests {
                 .setKey(key.byteString())
                 .setValue(checked(value))
                 .setLease(expiry.lease())
-                .setTtlMs(TimeUnit.MILLISECONDS.convert(expiry.ttl()))
+                .setTtlMs(expiry.ttlMs())
                 .build();
     }
 
     private static ByteString checked(Bytes value) {
         if (value.size() > Limits.VALUE_BYTES_MAX) {
-            throw KvException.invalid(
-                    "a value is at most " + Limits.VALUE_BYTES_MAX + " bytes, not " + value.size());
+            int max = Limits.VALUE_BYTES_MAX;
+            throw KvException.invalid("a value is at most " + max + " bytes, not " + value.size());
         }
         return value.byteString();
     }
@@ -51,8 +49,7 @@ final class Requests {
         if (update instanceof Update.Remove remove)
             return request.setRemove(checked(remove.element())).build();
         var add = (Update.Add) update;
-        if (!add.ttl().isZero())
-            request.setTtlMs(TimeUnit.MILLISECONDS.convert(KeyExpiry.of(add.ttl()).ttl()));
+        if (!add.ttl().isZero()) request.setTtlMs(KeyExpiry.of(add.ttl()).ttlMs());
         return request.setAdd(checked(add.element())).build();
     }
 
@@ -71,13 +68,13 @@ final class Requests {
         return TxnRequest.newBuilder().setContext(context).setTxn(TxnWire.txn(txn)).build();
     }
 
-    /** Builds a request for a transaction across keyspaces. The caller adds the request context. */
-    static MultiTxnRequest multiTxn(MultiTxn txn) {
+    /** Begins the request of a transaction across keyspaces. The caller adds the context. */
+    static MultiTxnRequest.Builder multiTxn(MultiTxn txn) {
         if (txn.parts().isEmpty()) throw KvException.invalid("a transaction has at least one part");
         var request = MultiTxnRequest.newBuilder();
         for (MultiTxn.Part part : txn.parts())
             request.addPartsBuilder().setKeyspace(part.keyspace()).setTxn(TxnWire.txn(part.txn()));
-        return request.build();
+        return request;
     }
 
     static RangeRequest range(RequestOptions options, RangeQuery query) {

@@ -125,7 +125,7 @@ public final class Session implements Kv {
         groups.put(MultiTxn.nameOf(keyspace), header.group());
     }
 
-    /** Records a read that was made outside this session, such as on a cache miss. */
+    /** Records a read, also one that was made outside this session, such as on a cache miss. */
     void hasRead(Header header) {
         met(client.options().keyspace(), header);
         readAt(header);
@@ -150,8 +150,8 @@ public final class Session implements Kv {
      * @param header the header of that read
      */
     void beginAnewIfLost(Token before, Header header) {
-        if (before.floors().demand(header.group(), EnumSet.allOf(Guarantee.class))
-                > header.revision()) floors.set(Floors.NONE);
+        long seen = before.floors().demand(header.group(), EnumSet.allOf(Guarantee.class));
+        if (seen > header.revision()) floors.set(Floors.NONE);
     }
 
     /**
@@ -177,7 +177,7 @@ public final class Session implements Kv {
     }
 
     private void shown(Header header, List<KeyValue> kvs) {
-        readAt(header);
+        hasRead(header);
         contexts.shown(client.options().keyspace(), kvs);
     }
 
@@ -249,7 +249,7 @@ public final class Session implements Kv {
     }
 
     /**
-     * Drops deleted groups from the session's record, if the response's token no longer has them. A
+     * Drops deleted groups from the session's token, if the response's token no longer has them. A
      * member removes them only from a token that has reached its size limit.
      */
     private void forgetEnded(Floors sent, Header header) {
@@ -429,12 +429,12 @@ public final class Session implements Kv {
 
     @Override
     public TxnResult txn(Txn txn) {
-        return client.await(() -> noted(this::compared, (calls, noting) -> calls.txn(txn, noting)));
+        return client.await(() -> noted(this::compared, (calls, end) -> calls.txn(txn, end)));
     }
 
     @Override
     public CompletableFuture<TxnResult> txnAsync(Txn txn) {
-        return client.userFuture(noted(this::compared, (calls, noting) -> calls.txn(txn, noting)));
+        return client.userFuture(noted(this::compared, (calls, end) -> calls.txn(txn, end)));
     }
 
     /** Records a transaction as a read and a write, at the revision that it made or found. */
@@ -445,12 +445,12 @@ public final class Session implements Kv {
 
     @Override
     public MultiTxnResult txn(MultiTxn txn) {
-        return client.await(() -> noted(this::metAll, (calls, noting) -> calls.txn(txn, noting)));
+        return client.await(() -> noted(this::metAll, (calls, end) -> calls.txn(txn, end)));
     }
 
     @Override
     public CompletableFuture<MultiTxnResult> txnAsync(MultiTxn txn) {
-        return client.userFuture(noted(this::metAll, (calls, noting) -> calls.txn(txn, noting)));
+        return client.userFuture(noted(this::metAll, (calls, end) -> calls.txn(txn, end)));
     }
 
     @Override
@@ -475,35 +475,27 @@ public final class Session implements Kv {
 
     @Override
     public RangeResult range(RangeQuery query) {
-        return client.await(
-                () -> noted(this::ranged, (calls, noting) -> calls.range(query, noting)));
+        return client.await(() -> noted(this::ranged, (calls, end) -> calls.range(query, end)));
     }
 
     @Override
     public CompletableFuture<RangeResult> rangeAsync(RangeQuery query) {
-        return client.userFuture(
-                noted(this::ranged, (calls, noting) -> calls.range(query, noting)));
+        return client.userFuture(noted(this::ranged, (calls, end) -> calls.range(query, end)));
     }
 
     /** Reads a range page by page. The session counts it as seen from the first page on. */
     @Override
     public RangePages pages(RangeQuery query) {
-        return new RangePages(
-                now(),
-                query,
-                page -> {
-                    met(client.options().keyspace(), page.header());
-                    shown(page.header(), page.kvs());
-                });
+        return new RangePages(now(), query, page -> shown(page.header(), page.kvs()));
     }
 
     @Override
     public CountResult count(RangeQuery query) {
-        return client.await(() -> noted(this::read, (calls, noting) -> calls.count(query, noting)));
+        return client.await(() -> noted(this::read, (calls, end) -> calls.count(query, end)));
     }
 
     @Override
     public CompletableFuture<CountResult> countAsync(RangeQuery query) {
-        return client.userFuture(noted(this::read, (calls, noting) -> calls.count(query, noting)));
+        return client.userFuture(noted(this::read, (calls, end) -> calls.count(query, end)));
     }
 }

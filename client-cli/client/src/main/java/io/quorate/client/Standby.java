@@ -112,12 +112,13 @@ public final class Standby {
         }
     }
 
-    /** How a promotion is asked for. */
+    /** Whether a promotion is only simulated, and whether it may keep partial transactions. */
     public enum Mode {
         /** Only reports what the promotion would lose. */
         DRY_RUN,
         /** Refuses a promotion that would keep only part of a transaction across groups. */
         WHOLE,
+        /** Promotes even if only part of a transaction across groups survives. */
         ALLOW_TORN
     }
 
@@ -127,14 +128,14 @@ public final class Standby {
         this.client = client.inGroup(Groups.FIRST);
     }
 
-    /** Asks the first endpoint that answers. This works without a majority. */
+    /** Reads the sites' status from the first endpoint that answers, even without a majority. */
     public Status status() {
         var request = StandbyStatusRequest.getDefaultInstance();
         var method = StandbyGrpc.getStatusMethod();
         return client.calls.request(CallKind.LOCAL_READ, method, request, Standby::read).await();
     }
 
-    /** Asks one member. */
+    /** Reads the sites' status as the given member sees it. */
     public Status status(Member member) {
         var request = StandbyStatusRequest.getDefaultInstance();
         return ask(member, StandbyGrpc.getStatusMethod(), request, Standby::read);

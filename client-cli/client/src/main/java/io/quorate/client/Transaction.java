@@ -24,21 +24,18 @@ public final class Transaction {
     /** The reads and writes in one keyspace. An empty write is a delete. */
     private record Accesses(
             Map<Bytes, Optional<KeyValue>> reads, Map<Bytes, Optional<Bytes>> writes) {
-
         Txn txn() {
             List<Compare> compares = new ArrayList<>();
-            reads.forEach(
-                    (key, found) ->
-                            compares.add(
-                                    Compare.unchangedSince(
-                                            key, found.map(KeyValue::modRevision).orElse(0L))));
+            for (var read : reads.entrySet()) {
+                long revision = read.getValue().map(KeyValue::modRevision).orElse(0L);
+                compares.add(Compare.unchangedSince(read.getKey(), revision));
+            }
             List<Txn.Operation> operations = new ArrayList<>();
-            writes.forEach(
-                    (key, value) ->
-                            operations.add(
-                                    value.isPresent()
-                                            ? Txn.put(key, value.get())
-                                            : Txn.delete(Keys.of(key))));
+            for (Bytes key : writes.keySet()) {
+                Optional<Bytes> value = writes.get(key);
+                operations.add(
+                        value.isPresent() ? Txn.put(key, value.get()) : Txn.delete(Keys.of(key)));
+            }
             return new Txn(compares, operations, List.of());
         }
     }
@@ -123,11 +120,10 @@ public final class Transaction {
     /** Commits the transaction. Returns false on a conflict, after which a rerun may succeed. */
     private boolean commit() {
         List<MultiTxn.Part> parts = new ArrayList<>();
-        all.forEach(
-                (name, its) -> {
-                    Txn txn = its.txn();
-                    if (!txn.equals(Txn.when())) parts.add(new MultiTxn.Part(name, txn));
-                });
+        for (var its : all.entrySet()) {
+            Txn txn = its.getValue().txn();
+            if (!txn.equals(Txn.when())) parts.add(new MultiTxn.Part(its.getKey(), txn));
+        }
         if (parts.isEmpty()) return true;
         Kv first = stores.apply(parts.get(0).keyspace());
         try {

@@ -51,7 +51,7 @@ public final class Transactions {
         this.client = client;
     }
 
-    /** Asks the first endpoint that answers. This works without a majority. */
+    /** Lists the open transactions as any one member knows them, even without a majority. */
     public OpenList list() {
         var method = TransactionsGrpc.getListMethod();
         var request = ListTransactionsRequest.getDefaultInstance();

@@ -14,7 +14,6 @@ import io.quorate.v1.TxnRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Transactions and their results, as the protocol's messages. */
@@ -76,7 +75,7 @@ final class TxnWire {
                 .setKey(put.key().byteString())
                 .setValue(put.value().byteString())
                 .setLease(put.lease())
-                .setTtlMs(TimeUnit.MILLISECONDS.convert(expiry.ttl()))
+                .setTtlMs(expiry.ttlMs())
                 .setReturnPrevious(put.previous() == Txn.Previous.WANTED)
                 .build();
     }

@@ -110,7 +110,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return new CompletableFuture<>();
     }
 
-    /** Completes this with the result of the source. */
+    /** Completes this future with the result of the source future. */
     private void follow() {
         if (getNumberOfDependents() > 0) isObserved = true;
         CallFutures.then(
@@ -205,7 +205,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return !source.isDone() && super.complete(value);
     }
 
-    /** As {@link #complete}. */
+    /** Does nothing once the source is done, because a thread may already have its result. */
     @Override
     public boolean completeExceptionally(Throwable why) {
         return !source.isDone() && super.completeExceptionally(why);

@@ -21,12 +21,14 @@ import io.quorate.client.internal.loop.TimerWheel;
 import io.quorate.client.internal.net.Link;
 import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.client.internal.route.RoutedCall;
+import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Drives one {@link WatchMachine} over gRPC. It asks for a response when the caller has taken the
@@ -38,7 +40,6 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     /** Receives the updates of a watch, on the event loop. */
     interface Sink {
 
-        /** Takes an update. */
         void updated(WatchUpdate update);
 
         /**
@@ -86,8 +87,13 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private static RoutedCall<WatchCall> of(
             KvClient client, WatchQuery query, Sink sink, long existedAt) {
         WatchRequest request = Requests.watch(client.options().context(), query);
-        return client.calls.streaming(
-                leg -> new WatchCall(leg, query, request, sink, existedAt), sink::ended);
+        Function<GroupLeg, WatchCall> maker =
+                leg -> new WatchCall(leg, query, request, sink, existedAt);
+        return client.calls.lookedUp(
+                RoutingMode.GUESSED,
+                Optional.empty(),
+                maker,
+                why -> sink.ended(KvException.of(why)));
     }
 
     private WatchCall(
@@ -168,7 +174,6 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         } else if (effect instanceof WatchEffect.Fail<KeyChange> fail) {
             core.watches.remove(this);
             core.callEnded();
-
             // Never reroute an established watch: it ends with its keyspace, even if recreated.
             if (hasBegun || !leg.reroutes(fail.failure()))
                 sink.ended(KvException.of(fail.failure()));
@@ -262,10 +267,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             step(Wire.arrived(message));
         }
 
-        /**
-         * gRPC calls this on the event loop or, if it could not look a name up, on the resolver's
-         * thread.
-         */
+        /** Runs on the event loop or, after a failed DNS lookup, on the resolver's thread. */
         @Override
         public void onClose(Status status, Metadata trailers) {
             core.loop.execute(() -> closed(status, trailers));

@@ -27,9 +27,9 @@ public record WatchQuery(
     public enum Kinds {
         /** Puts and deletes. */
         ALL,
-        /** Puts alone. */
+        /** Only puts. */
         PUTS,
-        /** Deletes alone. */
+        /** Only deletes. */
         DELETES
     }
 

@@ -40,32 +40,32 @@ final class Wire {
     private Wire() {}
 
     static Header header(ResponseHeader header) {
-        Optional<Consistency> level =
-                switch (header.getLevel()) {
-                    case LINEARIZABLE -> LINEARIZABLE;
-                    case EVENTUAL -> EVENTUAL;
-                    // An empty store reports revision 0, but Consistency.atRevision accepts only 1
-                    // or more.
-                    case AT_REVISION ->
-                            Optional.of(Consistency.atRevision(Math.max(1, header.getRevision())));
-                    case SESSION -> Optional.of(session(header));
-                    case BOUNDED ->
-                            Optional.of(
-                                    new Consistency.Bounded(
-                                            Duration.ofMillis(header.getStalenessMs())));
-                    case CONSISTENCY_LEVEL_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
-                };
         return new Header(
                 header.getClusterId(),
                 header.getNode(),
                 header.getTerm(),
                 header.getEpoch(),
                 header.getRevision(),
-                level,
+                level(header),
                 Routes.groupNumber(header.getGroup()),
                 header.hasQuorum()
                         ? Optional.of(QuorumWire.receipt(header.getQuorum()))
                         : Optional.empty());
+    }
+
+    private static Optional<Consistency> level(ResponseHeader header) {
+        return switch (header.getLevel()) {
+            case LINEARIZABLE -> LINEARIZABLE;
+            case EVENTUAL -> EVENTUAL;
+            // An empty store reports revision 0, but Consistency.atRevision accepts only 1 or more.
+            case AT_REVISION ->
+                    Optional.of(Consistency.atRevision(Math.max(1, header.getRevision())));
+            case SESSION -> Optional.of(session(header));
+            case BOUNDED ->
+                    Optional.of(
+                            new Consistency.Bounded(Duration.ofMillis(header.getStalenessMs())));
+            case CONSISTENCY_LEVEL_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+        };
     }
 
     private static Consistency session(ResponseHeader header) {
@@ -127,16 +127,12 @@ final class Wire {
     }
 
     static LeaderResult leader(LeaderResponse response, String keyspace) {
-        Optional<Leader> leader =
-                response.hasLeader()
-                        ? Optional.of(leader(keyValue(response.getLeader()), keyspace))
-                        : Optional.empty();
-        return new LeaderResult(header(response.getHeader()), leader);
-    }
-
-    private static Leader leader(KeyValue kv, String keyspace) {
-        return new Leader(
-                kv.value(), new Fence(keyspace, kv.key(), kv.createRevision()), kv.modRevision());
+        Header header = header(response.getHeader());
+        if (!response.hasLeader()) return new LeaderResult(header, Optional.empty());
+        KeyValue kv = keyValue(response.getLeader());
+        var fence = new Fence(keyspace, kv.key(), kv.createRevision());
+        return new LeaderResult(
+                header, Optional.of(new Leader(kv.value(), fence, kv.modRevision())));
     }
 
     static PutResult put(PutResponse response) {
@@ -211,25 +207,6 @@ final class Wire {
     }
 
     static MemberStatus status(String address, StatusResponse response) {
-        var members = new ArrayList<MemberStatus.Peer>();
-        for (io.quorate.v1.Member member : response.getMembersList()) {
-            members.add(
-                    new MemberStatus.Peer(
-                            member.getId(),
-                            member.getPeerAddress(),
-                            member.getClientAddress(),
-                            member.getLearner(),
-                            member.getConnected(),
-                            member.getMatchIndex(),
-                            standing(member.getStanding()),
-                            standing(member.getNext()),
-                            member.getIncarnation(),
-                            liveness(member.getLiveness()),
-                            member.hasClock()
-                                    ? Optional.of(clock(member.getClock()))
-                                    : Optional.empty(),
-                            member.getZone()));
-        }
         return new MemberStatus(
                 address,
                 header(response.getHeader()),
@@ -243,7 +220,7 @@ final class Wire {
                 response.getFirstIndex(),
                 response.getJournalBytes(),
                 response.getStoreBytes(),
-                List.copyOf(members),
+                response.getMembersList().stream().map(Wire::peer).toList(),
                 switch (response.getPhase()) {
                     case MEMBERSHIP_SETTLED -> MemberStatus.Phase.SETTLED;
                     case MEMBERSHIP_CATCHING_UP -> MemberStatus.Phase.CATCHING_UP;
@@ -258,6 +235,22 @@ final class Wire {
                 response.getLastTerm(),
                 List.copyOf(response.getProblemsList()),
                 response.getBuildCommit());
+    }
+
+    private static MemberStatus.Peer peer(io.quorate.v1.Member member) {
+        return new MemberStatus.Peer(
+                member.getId(),
+                member.getPeerAddress(),
+                member.getClientAddress(),
+                member.getLearner(),
+                member.getConnected(),
+                member.getMatchIndex(),
+                standing(member.getStanding()),
+                standing(member.getNext()),
+                member.getIncarnation(),
+                liveness(member.getLiveness()),
+                member.hasClock() ? Optional.of(clock(member.getClock())) : Optional.empty(),
+                member.getZone());
     }
 
     static MemberStatus.Role role(io.quorate.v1.Role role) {

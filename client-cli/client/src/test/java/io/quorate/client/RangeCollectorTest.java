@@ -33,9 +33,7 @@ final class RangeCollectorTest extends ClientCases {
         Bytes value = Bytes.copyOf(new byte[Limits.VALUE_BYTES_MAX]);
         var page = List.of(new KeyValue(KEY, value, 1, 1, 1, 0));
         var result = new CallFutures.CallFuture<RangeResult>();
-        var range =
-                new RangeCollector<>(
-                        (last, kvs) -> new RangeResult(last.header(), kvs, false), result);
+        var range = RangeCollector.ofKeys(result);
         range.begun();
         for (int i = 1; i < 64; i++) range.page(new RangePage(HEADER, page, false, false, 0));
         range.page(new RangePage(HEADER, page, true, false, 64));

@@ -75,7 +75,7 @@ public final class CallMachine {
     private final EndpointErrors errors = new EndpointErrors();
 
     /**
-     * A call to the endpoints that the routing chooses.
+     * Creates the state machine of a call whose endpoints the routing chooses.
      *
      * @param deadlineNanos by the same clock as the steps
      */
@@ -117,7 +117,7 @@ public final class CallMachine {
     }
 
     /**
-     * Takes one input.
+     * Advances the call by one event, such as a response or a timeout.
      *
      * @param nowNanos the driver's monotonic clock
      * @return what the driver has to do, in this order

@@ -2,6 +2,7 @@ package io.quorate.client.core;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /**
  * The last error of each endpoint that a call or watch has tried, for the message of its failure.
@@ -48,12 +49,8 @@ final class EndpointErrors {
     @Override
     public String toString() {
         if (!ofSignIn.isEmpty()) return ofSignIn;
-        var facts = new StringBuilder();
-        last.forEach(
-                (address, problem) -> {
-                    if (!facts.isEmpty()) facts.append("; ");
-                    facts.append(address).append(": ").append(problem);
-                });
+        var facts = new StringJoiner("; ");
+        last.forEach((address, problem) -> facts.add(address + ": " + problem));
         return facts.toString();
     }
 }

@@ -74,7 +74,6 @@ public final class PipelineMachine<O> {
     private int credentialRetries;
 
     private Reason lastReason = Reason.DEADLINE_PASSED;
-
     private long memberFoundNanos = Long.MIN_VALUE;
 
     /**
@@ -113,7 +112,7 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * Takes one input.
+     * Advances the pipeline by one event, such as a new operation, a result or a timeout.
      *
      * @param nowNanos the driver's monotonic clock
      * @return what the driver has to do, in this order

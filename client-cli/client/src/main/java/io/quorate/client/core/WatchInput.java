@@ -9,7 +9,7 @@ import java.util.List;
  */
 public sealed interface WatchInput<E> {
 
-    /** An event and the revision that made it. */
+    /** A change of a key, with the revision at which it happened. */
     record Dated<E>(long revision, E event) {}
 
     /** The caller has begun the watch. The first input, and it comes once. */

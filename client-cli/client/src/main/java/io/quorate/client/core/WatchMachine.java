@@ -99,7 +99,7 @@ public final class WatchMachine<E> {
     }
 
     /**
-     * Takes one input.
+     * Advances the watch by one event, such as a response or a timeout.
      *
      * @param nowNanos the driver's monotonic clock
      * @return what the driver has to do, in this order

@@ -9,6 +9,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Input;
 import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Piped;
 import io.quorate.client.core.PipelineEffect;
 import io.quorate.client.core.PipelineInput;
@@ -37,6 +38,13 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
 
     private static final PipelineInput<BatchedCall<?>> WRITABLE = new PipelineInput.Writable<>();
     private static final PipelineResult NO_RESULT = PipelineResult.getDefaultInstance();
+    private static final Input.Refused UNKNOWN_RESULT =
+            new Input.Refused(
+                    Outcome.UNKNOWN,
+                    Reason.PROTOCOL_BROKEN,
+                    LeaderHint.NONE,
+                    0,
+                    "a result of an unknown kind");
 
     /** How long a probe waits for a direct connection to the leader. */
     private static final long PROBE_NANOS = 1_000_000_000L;
@@ -295,16 +303,10 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             call.cancel("given up by the caller", null);
         }
 
-        /**
-         * Reports a rejection to the authenticator, in case the token is stale. Returns the input.
-         */
-        private <O> PipelineInput<O> noted(PipelineInput<O> input) {
-            if (input instanceof PipelineInput.Refused<O> result) {
-                core.authenticator.refused(bearer, result.refusal().reason());
-            } else if (input instanceof PipelineInput.Ended<O> end) {
-                core.authenticator.refused(bearer, end.why().reason());
-            }
-            return input;
+        /** Reports a rejection to the authenticator, in case the token is stale, and returns it. */
+        private Input.Refused noted(Input.Refused why) {
+            core.authenticator.refused(bearer, why.reason());
+            return why;
         }
 
         private boolean isOld() {
@@ -322,7 +324,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             long now = System.nanoTime();
             for (PipelineResult result : response.getResultsList()) {
                 unanswered--;
-                var effects = machine.step(now, noted(input(result)));
+                var effects = machine.step(now, input(result));
                 if (result.hasFailure()) failed(now);
                 carryOut(now, effects, result);
             }
@@ -330,10 +332,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             write();
         }
 
-        /**
-         * gRPC calls this on the event loop or, if it could not look a name up, on the resolver's
-         * thread.
-         */
+        /** Runs on the event loop or, after a failed DNS lookup, on the resolver's thread. */
         @Override
         public void onClose(Status status, Metadata trailers) {
             core.loop.execute(() -> closed(status, trailers));
@@ -343,42 +342,38 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             if (isOld()) return;
             stream = Optional.empty();
             long now = System.nanoTime();
-            var effects = machine.step(now, noted(ending(status, trailers)));
+            var effects = machine.step(now, ending(status, trailers));
             failed(now);
             carryOut(now, effects, NO_RESULT);
         }
-    }
 
-    private PipelineInput<BatchedCall<?>> input(PipelineResult result) {
-        return switch (result.getResultCase()) {
-            case PUT -> answered(result.getPut().getHeader());
-            case DELETE -> answered(result.getDelete().getHeader());
-            case TXN -> answered(result.getTxn().getHeader());
-            case GET -> answered(result.getGet().getHeader());
-            case FAILURE -> {
-                PipelineFailure failure = result.getFailure();
-                yield new PipelineInput.Refused<>(
-                        ErrorDecoder.refused(
-                                failure.getDetail(), failure.getMessage(), routeCheck::learns));
-            }
-            case RESULT_NOT_SET ->
-                    new PipelineInput.Refused<>(
-                            ErrorDecoder.protocolBroken("a result of an unknown kind"));
-        };
-    }
+        private PipelineInput<BatchedCall<?>> input(PipelineResult result) {
+            return switch (result.getResultCase()) {
+                case PUT -> answered(result.getPut().getHeader());
+                case DELETE -> answered(result.getDelete().getHeader());
+                case TXN -> answered(result.getTxn().getHeader());
+                case GET -> answered(result.getGet().getHeader());
+                case FAILURE -> new PipelineInput.Refused<>(noted(refusal(result.getFailure())));
+                case RESULT_NOT_SET -> new PipelineInput.Refused<>(UNKNOWN_RESULT);
+            };
+        }
 
-    private PipelineInput<BatchedCall<?>> answered(ResponseHeader header) {
-        core.routing.met(header.getClusterId(), header.getEpoch());
-        return new PipelineInput.Answered<>(header.getNode());
-    }
+        private Input.Refused refusal(PipelineFailure why) {
+            return ErrorDecoder.refused(why.getDetail(), why.getMessage(), routeCheck::learns);
+        }
 
-    private PipelineInput<BatchedCall<?>> ending(Status status, Metadata trailers) {
-        if (status.isOk()) return new PipelineInput.Broken<>("the stream ended");
-        Input why =
-                ErrorDecoder.read(
-                        status, trailers, Sent.MAYBE, core.settings.tls(), routeCheck::learns);
-        if (why instanceof Input.Refused refused) return new PipelineInput.Ended<>(refused);
-        if (why instanceof Input.Broken broken) return new PipelineInput.Broken<>(broken.message());
-        throw new IllegalStateException("no failure: " + why);
+        private PipelineInput<BatchedCall<?>> answered(ResponseHeader header) {
+            core.routing.met(header.getClusterId(), header.getEpoch());
+            return new PipelineInput.Answered<>(header.getNode());
+        }
+
+        private PipelineInput<BatchedCall<?>> ending(Status status, Metadata trailers) {
+            if (status.isOk()) return new PipelineInput.Broken<>("the stream ended");
+            var tls = core.settings.tls();
+            Input why = ErrorDecoder.read(status, trailers, Sent.MAYBE, tls, routeCheck::learns);
+            if (why instanceof Input.Refused no) return new PipelineInput.Ended<>(noted(no));
+            if (why instanceof Input.Broken end) return new PipelineInput.Broken<>(end.message());
+            throw new IllegalStateException("no failure: " + why);
+        }
     }
 }

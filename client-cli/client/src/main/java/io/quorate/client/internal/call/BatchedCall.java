@@ -18,7 +18,10 @@ import io.quorate.v1.TxnOperation;
 
 import java.util.List;
 
-/** A call on a stream of batches. Runs on the client's event loop. */
+/**
+ * A put, get, delete or transaction that travels in a batch on a {@link BatchStream}. Runs on the
+ * client's event loop.
+ */
 public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
 
     private static final Failure WRONG_RESULT =
@@ -106,7 +109,7 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
         pipe.expired(nowNanos, piped);
     }
 
-    /** See {@link Piped#markAsIndependent}. */
+    /** Makes the call fail if its key is locked, instead of holding up the later operations. */
     BatchedCall<R> independent() {
         piped.markAsIndependent();
         return this;

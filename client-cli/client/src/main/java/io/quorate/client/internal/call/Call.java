@@ -119,7 +119,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
     }
 
     /** Marks the call as needing no credential, as for a sign-in. */
-    protected final Call<Q, R> withoutCredential() {
+    final Call<Q, R> withoutCredential() {
         needsCredential = false;
         return this;
     }
@@ -247,25 +247,20 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return tracker == null ? Sent.NEVER : tracker.sent();
     }
 
-    /**
-     * gRPC calls this on the event loop or, if it could not look a name up, on the resolver's
-     * thread.
-     */
+    /** Runs on the event loop or, after a failed DNS lookup, on the resolver's thread. */
     @Override
     public final void onClose(Status status, Metadata trailers) {
         core.loop.execute(() -> closed(status, trailers));
     }
 
     private void closed(Status status, Metadata trailers) {
-        Optional<ErrorDetail> detail =
-                status.isOk() ? Optional.empty() : ErrorDecoder.detail(status, trailers);
+        if (status.isOk()) {
+            step(System.nanoTime(), ended());
+            return;
+        }
+        Optional<ErrorDetail> detail = ErrorDecoder.detail(status, trailers);
         if (detail.isPresent()) refused(detail.get(), ErrorDecoder.message(status));
-        else
-            step(
-                    System.nanoTime(),
-                    status.isOk()
-                            ? ended()
-                            : ErrorDecoder.read(status, sent(), core.settings.tls()));
+        else step(System.nanoTime(), ErrorDecoder.read(status, sent(), core.settings.tls()));
     }
 
     /** A member has refused the attempt with an error of the protocol. */

@@ -104,12 +104,6 @@ public final class ErrorDecoder {
         }
     }
 
-    /** A result that does not follow the protocol, so the outcome is unknown. */
-    static Input.Refused protocolBroken(String message) {
-        return new Input.Refused(
-                Outcome.UNKNOWN, Reason.PROTOCOL_BROKEN, LeaderHint.NONE, 0, message);
-    }
-
     /** Turns the server's error detail into an input for the call's state machine. */
     static Input.Refused refused(
             ErrorDetail detail, String message, Predicate<KeyspaceRoute> routes) {

@@ -35,7 +35,6 @@ public final class GroupHandle {
     /** A call that waits until another call has found the leader. */
     public interface LeaderWaiter {
 
-        /** Called when the leader has been found. */
         void leaderFound();
     }
 

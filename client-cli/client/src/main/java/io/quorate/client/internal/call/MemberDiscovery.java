@@ -73,7 +73,6 @@ final class MemberDiscovery {
      * The responses may be stale, and are ignored.
      */
     private void probeSilent() {
-
         long deadline = System.nanoTime() + INTERVAL_NANOS;
         for (Endpoint endpoint : core.routing.configured()) {
             if (core.routing.isSilent(endpoint))

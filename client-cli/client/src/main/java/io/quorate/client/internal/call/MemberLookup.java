@@ -3,7 +3,6 @@ package io.quorate.client.internal.call;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.Reason;
-import io.quorate.client.core.Routing;
 import io.quorate.client.internal.call.MemberLinks.Path;
 import io.quorate.client.internal.call.MemberLinks.Target;
 import io.quorate.client.internal.net.Link;
@@ -78,9 +77,9 @@ final class MemberLookup {
 
     /** The other configured endpoints, without the unresponsive ones unless all are. */
     private List<Endpoint> otherEndpoints() {
-        Routing routing = core.routing;
-        List<Endpoint> others = new ArrayList<>(routing.configured());
-        if (!others.stream().allMatch(routing::isSilent)) others.removeIf(routing::isSilent);
+        List<Endpoint> others = new ArrayList<>(core.routing.configured());
+        if (!others.stream().allMatch(core.routing::isSilent))
+            others.removeIf(core.routing::isSilent);
         others.remove(target.endpoint());
         return others;
     }

@@ -104,10 +104,7 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         }
     }
 
-    /**
-     * gRPC calls this on the event loop or, if it could not look a name up, on the resolver's
-     * thread.
-     */
+    /** Runs on the event loop or, after a failed DNS lookup, on the resolver's thread. */
     @Override
     public void onClose(Status status, Metadata trailers) {
         loop.execute(() -> closed(status, trailers));
@@ -172,15 +169,19 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         }
 
         void answer(PipelineResult result) {
-            if (isEnded) return;
             if (result.hasFailure()) {
-                isEnded = true;
-                owner.refused(result.getFailure().getDetail(), result.getFailure().getMessage());
+                refuse(result.getFailure().getDetail(), result.getFailure().getMessage());
                 return;
             }
-            if (result.getResultCase() == verb.resultCase())
+            if (!isEnded && result.getResultCase() == verb.resultCase())
                 owner.onMessage(verb.response().apply(result));
             end(Status.OK, new Metadata());
+        }
+
+        private void refuse(ErrorDetail detail, String message) {
+            if (isEnded) return;
+            isEnded = true;
+            owner.refused(detail, message);
         }
 
         void end(Status status, Metadata trailers) {
@@ -191,10 +192,8 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
 
         /** Fails the attempt as not done, as the connection closed. Its call tries elsewhere. */
         void endUnsent() {
-            if (isEnded) return;
-            isEnded = true;
             var detail = ErrorDetail.newBuilder().setOutcome(OperationOutcome.NOT_DONE);
-            owner.refused(
+            refuse(
                     detail.setReason(ErrorReason.MEMBER_UNREACHABLE).build(),
                     "the connection closed");
         }

@@ -30,7 +30,7 @@ public final class RingBatches {
         pausedUntilNanos = nowNanos + PAUSE_NANOS;
     }
 
-    /** The batch that takes the next attempt of this kind. */
+    /** The open batch for attempts with this key. A new one is sent after the current task. */
     public RingBatch of(RingBatch.Key key) {
         RingBatch open = gathering.get(key);
         if (open != null && !open.isFull()) return open;

@@ -67,7 +67,7 @@ public final class Routes {
         return ++turns;
     }
 
-    /** The remembered group of a keyspace. */
+    /** The cached number of a keyspace's group; empty if it must be looked up. */
     public Optional<Integer> known(String keyspace) {
         return of(keyspace).known();
     }

@@ -73,7 +73,7 @@ public final class SharedLookup<T> {
         known = Optional.of(response);
     }
 
-    /** Whether it has no result, and no request is in flight. */
+    /** Whether the lookup has no result, no request in flight, and no waiting calls. */
     boolean isIdle() {
         return known.isEmpty() && !isInFlight && waiters.isEmpty();
     }

@@ -30,7 +30,7 @@ public final class TimerWheel {
         }
     }
 
-    /** Something that a timer wakes. */
+    /** The callback of a timer. */
     public interface Task {
 
         /** Called when the timer fires. It is already disarmed then. */

@@ -163,26 +163,23 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
                 @Override
                 public void start(Listener<B> theirs, Metadata headers) {
                     onWire = Optional.of(this);
-                    super.start(new GuardedClose<>(theirs), headers);
+                    super.start(guardingClose(theirs), headers);
                 }
             };
         }
     }
 
     /** Catches exceptions from {@code onClose}. gRPC itself handles the other listener methods. */
-    private final class GuardedClose<B> extends SimpleForwardingClientCallListener<B> {
-
-        GuardedClose(Listener<B> theirs) {
-            super(theirs);
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            try {
-                super.onClose(status, trailers);
-            } catch (RuntimeException | Error thrown) {
-                fail(thrown);
+    private <B> Listener<B> guardingClose(Listener<B> theirs) {
+        return new SimpleForwardingClientCallListener<>(theirs) {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                try {
+                    super.onClose(status, trailers);
+                } catch (RuntimeException | Error thrown) {
+                    fail(thrown);
+                }
             }
-        }
+        };
     }
 }

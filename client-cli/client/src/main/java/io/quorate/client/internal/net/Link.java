@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Link {
 
-    /** The largest answer, in bytes: a page of about 1 MiB that ends with a value of 1.5 MiB. */
+    /** The limit on a response, well above the largest: a 1 MiB page plus a 1.5 MiB value. */
     private static final int MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
 
     /** The HTTP/2 flow-control window. It is fixed, so that gRPC sends no probes to size it. */

@@ -36,7 +36,6 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     private final Consumer<Failure> failed;
     private final long deadlineNanos;
     private Map<Integer, Failure> refusals = Map.of();
-
     private Optional<C> call = Optional.empty();
     private GroupHandle group;
 
@@ -76,7 +75,6 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
             return;
         }
         turn = core.routes.nextTurn();
-
         if (given.isPresent()) enter(given.getAsInt());
         else if (triesFirstGroup()) enter(Floors.FIRST_GROUP);
         else find();
@@ -95,7 +93,6 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     private void find() {
-
         boolean asksAnew = mode == RoutingMode.CONFIRMED || mode == RoutingMode.EXISTING;
         var lookup = asksAnew ? core.routes.confirmed(keyspace) : core.routes.of(keyspace);
         await(lookup, deadlineNanos, this::enter, this::lookupFailed);
@@ -107,13 +104,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
             return;
         }
         group = core.routes.group(number);
-        if (registrations.isEmpty()) send(Optional.empty());
-        else
-            await(
-                    registrations.get().in(group),
-                    deadlineNanos,
-                    this::registered,
-                    this::lookupFailed);
+        var lookup = registrations.map(all -> all.in(group));
+        if (lookup.isEmpty()) send(Optional.empty());
+        else await(lookup.get(), deadlineNanos, this::registered, this::lookupFailed);
     }
 
     private void registered(Registration there) {
@@ -148,7 +141,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         call.ifPresent(this::start);
     }
 
-    /** See {@link GroupLeg#reroutes}. */
+    /** Sends the call on to another group if its keyspace has moved. Returns whether it did. */
     boolean reroutes(Failure why) {
         if (given.isPresent()) return false;
         int asked = group.number;
