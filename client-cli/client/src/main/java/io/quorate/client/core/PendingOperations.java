@@ -40,8 +40,7 @@ final class PendingOperations<O> {
 
     /** Whether the maximum of unanswered batches is reached. */
     boolean isFull() {
-        return anyIsSent()
-                && batches - sent.peek().batch() >= PipelineMachine.BATCHES_UNANSWERED_MAX;
+        return anyIsSent() && batches - sent.peek().batch >= PipelineMachine.BATCHES_UNANSWERED_MAX;
     }
 
     /**
@@ -56,17 +55,18 @@ final class PendingOperations<O> {
         while (anyWaits() && batch.size() < max) {
             Piped<O> next = waiting.peek();
             boolean isClosed =
-                    !batch.isEmpty() && bytes + next.bytes() > PipelineMachine.BATCH_BYTES_MAX;
+                    !batch.isEmpty() && bytes + next.bytes > PipelineMachine.BATCH_BYTES_MAX;
             if (isClosed) break;
             waiting.poll();
             if (next.isTooLate(nowNanos)) {
                 tooLate.accept(next);
                 continue;
             }
-            bytes += next.bytes();
-            next.sent(batches);
+            bytes += next.bytes;
+            next.isSent = true;
+            next.batch = batches;
             sent.add(next);
-            if (next.kind() == CallKind.WRITE) plainWritesAwaited++;
+            if (next.kind == CallKind.WRITE) plainWritesAwaited++;
             batch.add(next.operation());
         }
         if (!batch.isEmpty()) batches++;
@@ -76,16 +76,16 @@ final class PendingOperations<O> {
     /** Removes the first operation on the stream, whose result has come. */
     Piped<O> answered() {
         Piped<O> next = sent.poll();
-        next.leaveStream();
-        if (next.kind() == CallKind.WRITE && !next.isCompleted()) plainWritesAwaited--;
+        next.isSent = false;
+        if (next.kind == CallKind.WRITE && !next.isCompleted) plainWritesAwaited--;
         return next;
     }
 
     /** Removes an operation whose caller does not wait any more, unless it is on the stream. */
     void dropped(Piped<O> operation) {
-        if (!operation.isSent()) {
+        if (!operation.isSent) {
             if (!waiting.remove(operation)) rejected.remove(operation);
-        } else if (operation.kind() == CallKind.WRITE) {
+        } else if (operation.kind == CallKind.WRITE) {
             plainWritesAwaited--;
         }
     }
@@ -118,7 +118,7 @@ final class PendingOperations<O> {
             first.add(each);
         }
         for (int i = first.size() - 1; i >= 0; i--) {
-            if (!first.get(i).isCompleted()) waiting.addFirst(first.get(i));
+            if (!first.get(i).isCompleted) waiting.addFirst(first.get(i));
         }
     }
 

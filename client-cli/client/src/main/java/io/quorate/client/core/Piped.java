@@ -7,19 +7,25 @@ package io.quorate.client.core;
  */
 public final class Piped<O> {
 
+    final CallKind kind;
+    final int bytes;
+    final long submittedNanos;
     private final O operation;
-    private final CallKind kind;
-    private final int bytes;
-    private final long submittedNanos;
     private final long deadlineNanos;
     private final long lastSendNanos;
-    private boolean isIndependent;
-    private boolean isSent;
-    private boolean isCompleted;
+
+    /** Whether the operation is in flight on the current stream, in the batch {@link #batch}. */
+    boolean isSent;
+
+    long batch;
+
+    /** Whether the caller has the operation's outcome. */
+    boolean isCompleted;
+
+    boolean isIndependent;
     private boolean mayBeDone;
     private boolean wasRejected;
     private int credentialRefusals;
-    private long batch;
 
     /**
      * A new operation.
@@ -46,46 +52,6 @@ public final class Piped<O> {
     /** When the caller gets an outcome at the latest. */
     public long deadlineNanos() {
         return deadlineNanos;
-    }
-
-    long submittedNanos() {
-        return submittedNanos;
-    }
-
-    CallKind kind() {
-        return kind;
-    }
-
-    int bytes() {
-        return bytes;
-    }
-
-    /** Whether the operation is in flight on the current stream. */
-    boolean isSent() {
-        return isSent;
-    }
-
-    long batch() {
-        return batch;
-    }
-
-    void sent(long inBatch) {
-        isSent = true;
-        batch = inBatch;
-    }
-
-    /** Marks the operation as no longer in flight, after its result or the end of its stream. */
-    void leaveStream() {
-        isSent = false;
-    }
-
-    /** Whether the caller has its outcome. */
-    boolean isCompleted() {
-        return isCompleted;
-    }
-
-    void markCompleted() {
-        isCompleted = true;
     }
 
     /** Records that a member rejected the operation as not done. */
@@ -131,9 +97,5 @@ public final class Piped<O> {
      */
     public void markAsIndependent() {
         isIndependent = true;
-    }
-
-    boolean isIndependent() {
-        return isIndependent;
     }
 }

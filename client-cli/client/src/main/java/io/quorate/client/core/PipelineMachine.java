@@ -238,7 +238,7 @@ public final class PipelineMachine<O> {
     private List<PipelineEffect<O>> answered(long now, String node) {
         if (!pending.anyIsSent()) return protocolError(now);
         Piped<O> done = nextAnswered(now);
-        boolean isWrite = done.kind() == CallKind.WRITE || done.kind() == CallKind.WRITE_ONCE;
+        boolean isWrite = done.kind == CallKind.WRITE || done.kind == CallKind.WRITE_ONCE;
         List<PipelineEffect<O>> effects = new ArrayList<>(1);
         if (isWrite) failOvertaken(effects);
         rounds = 0;
@@ -248,8 +248,8 @@ public final class PipelineMachine<O> {
         if (isWrite) routing.writeAnswered(target, openedNanos, node);
         else routing.readAnswered(kind, target, openedNanos, node);
         if (isWrite && isForwarded) probe(now, node).ifPresent(effects::add);
-        if (done.isCompleted()) return effects;
-        done.markCompleted();
+        if (done.isCompleted) return effects;
+        done.isCompleted = true;
         effects.add(new PipelineEffect.Succeed<>(done.operation()));
         if (isWrite && routing.anyoneWaits()) effects.add(new PipelineEffect.WakeWaiting<>());
         return effects;
@@ -271,11 +271,11 @@ public final class PipelineMachine<O> {
         Reason why = refusal.reason();
         routing.refused(now, target, refusal.outcome(), why);
         note(now, why, refusal.message());
-        if (failed.isCompleted()) return List.of();
+        if (failed.isCompleted) return List.of();
         return switch (refusal.outcome()) {
             case DONE -> List.of(fail(failed, Failure.ofDone(refusal, routing.leader())));
             case UNKNOWN -> {
-                boolean isWrite = failed.kind() == CallKind.WRITE;
+                boolean isWrite = failed.kind == CallKind.WRITE;
                 if (isWrite || why == Reason.ANSWER_NOT_KEPT) {
                     yield List.of(fail(failed, Outcome.UNKNOWN, why, refusal.message()));
                 }
@@ -289,7 +289,7 @@ public final class PipelineMachine<O> {
                                 : why.remedy() != RetryAction.NONE;
                 boolean leaves =
                         why == Reason.KEY_LOCKED
-                                && failed.isIndependent()
+                                && failed.isIndependent
                                 && failed.undone() == Outcome.NOT_DONE;
                 if (isRetried && !leaves) yield retry(failed);
                 yield List.of(fail(failed, failed.undone(), why, refusal.message()));
@@ -352,7 +352,7 @@ public final class PipelineMachine<O> {
     private List<PipelineEffect<O>> failAll(Function<Piped<O>, PipelineEffect<O>> how) {
         List<PipelineEffect<O>> effects = new ArrayList<>();
         for (Piped<O> each : pending.giveUp()) {
-            if (!each.isCompleted()) effects.add(how.apply(each));
+            if (!each.isCompleted) effects.add(how.apply(each));
         }
         return effects;
     }
@@ -380,7 +380,7 @@ public final class PipelineMachine<O> {
         pending.streamEnded(
                 lost -> {
                     lost.lost();
-                    if (lost.kind() != CallKind.WRITE || lost.isCompleted()) return;
+                    if (lost.kind != CallKind.WRITE || lost.isCompleted) return;
                     effects.add(fail(lost, Outcome.UNKNOWN, Reason.CONNECTION_LOST, where));
                 });
         effects.addAll(goOn(now));
@@ -422,8 +422,8 @@ public final class PipelineMachine<O> {
 
     /** Fails a timed-out operation. If the stream is silent too, later calls take another one. */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
-        if (operation.isCompleted()) return List.of();
-        if (!operation.isSent()) return drop(operation, reasonFor(operation), errors.toString());
+        if (operation.isCompleted) return List.of();
+        if (!operation.isSent) return drop(operation, reasonFor(operation), errors.toString());
         if (now - progressNanos >= CallMachine.READ_PATIENCE_NANOS) {
             isStuck = true;
             routing.failed(target);
@@ -436,7 +436,7 @@ public final class PipelineMachine<O> {
      * comes.
      */
     private List<PipelineEffect<O>> drop(Piped<O> operation, Reason reason, String message) {
-        if (operation.isCompleted()) return List.of();
+        if (operation.isCompleted) return List.of();
         pending.dropped(operation);
         return List.of(fail(operation, operation.ifDropped(), reason, message));
     }
@@ -464,7 +464,7 @@ public final class PipelineMachine<O> {
     }
 
     private PipelineEffect<O> fail(Piped<O> operation, Failure failure) {
-        operation.markCompleted();
+        operation.isCompleted = true;
         return new PipelineEffect.Fail<>(operation.operation(), failure);
     }
 
@@ -481,7 +481,7 @@ public final class PipelineMachine<O> {
     /** An operation's failure reason: UNREACHABLE only if no member was reached since it began. */
     private Reason reasonFor(Piped<O> operation) {
         boolean hasLostMember =
-                lastReason == Reason.UNREACHABLE && memberFoundNanos >= operation.submittedNanos();
+                lastReason == Reason.UNREACHABLE && memberFoundNanos >= operation.submittedNanos;
         return hasLostMember ? Reason.CONNECTION_LOST : lastReason;
     }
 }
