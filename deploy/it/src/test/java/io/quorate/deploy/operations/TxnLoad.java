@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.cli.verify.Finding;
 import io.quorate.cli.verify.TxnWorkload;
 import io.quorate.client.KvClient;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.core.Reason;
 
 import java.util.Arrays;
 import java.util.List;
@@ -50,9 +52,17 @@ final class TxnLoad {
 
     /** A restore may lose whole transactions, so only the sum is certain. */
     void auditSum(KvClient client) {
-        assertEquals(
-                workload.accounts().sum(),
-                workload.accounts().audit(client),
-                "the sum after a restore");
+        long sum = Eventually.get(() -> sum(client));
+        assertEquals(workload.accounts().sum(), sum, "the sum after a restore");
+    }
+
+    /** A transaction is aborted if a new cluster moves a leader, or other clients hold its keys. */
+    private long sum(KvClient client) {
+        try {
+            return workload.accounts().audit(client);
+        } catch (NotDoneException why) {
+            if (why.reason() != Reason.TXN_ABORTED) throw why;
+            throw new AssertionError(why);
+        }
     }
 }
