@@ -21,7 +21,7 @@ public final class ContextSigner {
     private static final int TAG_BYTES = 16;
     private static final int BLOCK_BYTES = 64;
 
-    /** The precomputed HMAC states. Cloning them halves a tag's cost (RFC 2104, section 4). */
+    /** HMAC's hash states after the key. Cloning them halves a signature's cost (RFC 2104, 4). */
     private final MessageDigest inner;
 
     private final MessageDigest outer;

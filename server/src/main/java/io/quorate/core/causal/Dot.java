@@ -10,10 +10,10 @@ package io.quorate.core.causal;
  */
 public record Dot(long number) implements Comparable<Dot> {
 
-    /** The most seats (replica slots) that a ring can assign over its lifetime. */
+    /** The most replicas that a ring can have over its lifetime. Each takes a new slot (seat). */
     public static final int SEATS_MAX = 255;
 
-    /** How many incarnations (starts of its replica) one seat can have. */
+    /** How many times one replica can start. Each start (incarnation) has its own write ids. */
     public static final long INCARNATIONS = 1L << 31;
 
     static final long PER_INCARNATION = 1L << 24;
@@ -24,7 +24,7 @@ public record Dot(long number) implements Comparable<Dot> {
         if (number < 0 || number >= END) throw new IllegalArgumentException("no dot: " + number);
     }
 
-    /** The first dot (write id) of an incarnation (one start of a replica). */
+    /** The first write id that the replica in this slot issues after the start with this number. */
     public static Dot first(int seat, long incarnation) {
         return new Dot(seat * PER_SEAT + incarnation * PER_INCARNATION);
     }
@@ -41,7 +41,7 @@ public record Dot(long number) implements Comparable<Dot> {
         return new Dot(number + 1);
     }
 
-    /** Formats the dot. {@code n1.10r5k2:42} is n1's 42nd write in incarnation 10r5k2. */
+    /** Formats the write id. {@code n1.10r5k2:42} is n1's 42nd write since its start 10r5k2. */
     String format(String replica) {
         long counter = number % PER_INCARNATION + 1;
         return replica + "." + Long.toString(incarnation(), Character.MAX_RADIX) + ":" + counter;

@@ -8,8 +8,8 @@ import java.util.StringJoiner;
 
 /**
  * A set of dots (write ids), stored as runs of consecutive dots: a version vector that can have
- * gaps. It serves as a replica's clock, a row's causal context, and the writes that a session must
- * see. With one run per replica it is a plain version vector.
+ * gaps. It holds the writes that a replica has seen, a row's causal context, and the writes that a
+ * session must see. With one run per replica it is a plain version vector.
  */
 public final class DotSet {
 
@@ -26,18 +26,12 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /**
-         * Whether this run ends with the highest possible dot of an incarnation (one start of a
-         * replica).
-         */
+        /** Whether this range ends with the last id that one start of a replica can issue. */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
-        /**
-         * The part of this run that is in the same incarnation (start of a replica) as its last
-         * dot.
-         */
+        /** The end of this range: the ids from the same start of a replica as its last id. */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
         }
@@ -84,14 +78,13 @@ public final class DotSet {
         return new DotSet(Arrays.copyOf(bounds, size));
     }
 
-    /** All dots that the replica in this seat (replica slot) can ever issue. */
+    /** All write ids that the replica in this slot can ever issue. */
     public static DotSet ofSeat(int seat) {
         return before(seat, Dot.INCARNATIONS);
     }
 
     /**
-     * All dots that the replica in this seat (replica slot) could issue in incarnations (starts)
-     * before the given one.
+     * All write ids that the replica in this slot could issue before the start with this number.
      */
     public static DotSet before(int seat, long incarnation) {
         long from = seat * Dot.PER_SEAT;
@@ -123,7 +116,6 @@ public final class DotSet {
         return bounds.length / 2;
     }
 
-    /** The number of dots. */
     public long size() {
         long size = 0;
         for (int i = 0; i < bounds.length; i += 2) size += bounds[i + 1] - bounds[i];
@@ -155,7 +147,6 @@ public final class DotSet {
         return above % 2 == 1 && to <= bounds[above];
     }
 
-    /** Whether the two sets have a dot in common. */
     public boolean intersects(DotSet other) {
         return !intersect(other).isEmpty();
     }
@@ -164,21 +155,18 @@ public final class DotSet {
         return covers(dot) ? this : with(of(dot));
     }
 
-    /** The union. */
     public DotSet with(DotSet other) {
         if (covers(other)) return this;
         if (other.covers(this)) return other;
         return combine(other, (here, there) -> here || there);
     }
 
-    /** The difference. */
     public DotSet without(DotSet other) {
         if (other.isEmpty()) return this;
         if (other.covers(this)) return NONE;
         return combine(other, (here, there) -> here && !there);
     }
 
-    /** The intersection. */
     public DotSet intersect(DotSet other) {
         if (other.covers(this)) return this;
         if (covers(other)) return other;
@@ -203,7 +191,7 @@ public final class DotSet {
         return index < bounds.length ? bounds[index] : Long.MAX_VALUE;
     }
 
-    /** The runs that the other set does not fully cover. Unlike a difference, splits no run. */
+    /** This set's ranges that the other set does not fully cover. No range is split. */
     public DotSet runsNotCoveredBy(DotSet other) {
         if (other.covers(this)) return NONE;
         List<Run> runs = runs();
@@ -212,24 +200,21 @@ public final class DotSet {
     }
 
     /**
-     * The base of this set: for each incarnation (start of a replica), its dots up to the first
-     * gap. Its number of runs stays small even when messages are lost.
+     * The contiguous part of this set: for each start of a replica, its write ids up to the first
+     * gap. Unlike the whole set, it has few ranges even when messages were lost.
      */
     public DotSet base() {
         return startingAt(Dot.PER_INCARNATION - 1);
     }
 
-    /**
-     * This set with its gaps filled: each dot adds all earlier dots of its incarnation (start of a
-     * replica).
-     */
+    /** This set with its gaps filled: each id adds all earlier ids of the same replica start. */
     public DotSet gapless() {
         return startingAt(0);
     }
 
     /**
-     * Moves the start of each run: adds {@code ahead}, then rounds down to the first dot of an
-     * incarnation (start of a replica).
+     * Aligns each range with the first write id of a replica's start: the one at or below the
+     * range's first id plus {@code ahead}.
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

@@ -36,14 +36,12 @@ public record Ring(
     public static final int SECRET_BYTES = 16;
 
     /**
-     * What a restore adds to the version. It is more than membership changes can add, so a restored
-     * ring is newer than its backup.
+     * What a restore from backup adds to the ring's version. It is more than membership changes can
+     * add, so the restored ring is newer than any version that a member may still know.
      */
     private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
-    /**
-     * The lifecycle of a seat (replica slot): it starts as NEW, ADDED or FULL, and ends as GONE.
-     */
+    /** The lifecycle of a replica slot: it starts as NEW, ADDED or FULL, and ends as GONE. */
     public enum Stage {
         /** The replica is still catching up by merging the other replicas' rows. */
         NEW,
@@ -51,9 +49,7 @@ public record Ring(
         /** The node is no longer a replica, and only hands off its rows. */
         LEAVING,
         GONE,
-        /**
-         * Like {@link #NEW}, but an extra replica: it counts toward W at once, and serves no reads.
-         */
+        /** A replica that raises N and is catching up. It counts toward W, but serves no reads. */
         ADDED,
         /** The replica is about to leave. It still counts toward W, but serves no reads. */
         RETIRING;
@@ -101,10 +97,7 @@ public record Ring(
         return firstCopies.isPresent();
     }
 
-    /**
-     * The number of seats (replica slots) that the ring was created with. Their replicas never had
-     * to catch up.
-     */
+    /** How many replicas the ring was created with. These never had to catch up. */
     public int founders() {
         return firstCopies.orElse(settings.copies());
     }
@@ -147,7 +140,7 @@ public record Ring(
         };
     }
 
-    /** Whether a change would modify this ring. The answer does not depend on zones. */
+    /** Whether a change would modify this ring. Zones only affect which nodes it would choose. */
     public boolean isChangedBy(RingChange change, Collection<NodeId> members) {
         return !after(change, members, Zones.NONE).equals(this);
     }
@@ -186,10 +179,10 @@ public record Ring(
     }
 
     /**
-     * The ring after a restore from backup. All old seats (replica slots) are gone; the members
-     * take new ones and merge their rows. A running change of quorums or replicas completes at
-     * once, or is dropped if it still needed more copies. The signing secret changes, because a
-     * causal context issued after the backup may cover write ids of the new seats.
+     * The ring after a restore from backup. All old replica slots are gone, and the members will
+     * take new ones. A running change of quorums or replicas completes at once, or is dropped if it
+     * still needed more copies. The signing secret changes, because a client's causal context from
+     * after the backup may cover write ids of the new slots.
      */
     public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
@@ -205,8 +198,8 @@ public record Ring(
     }
 
     /**
-     * An empty ring that replaces this one in a later epoch, even if there are fewer members than
-     * copies. It has a new secret, so it rejects contexts that this ring signed.
+     * A new ring without data, which replaces a ring whose replicas are all lost, even if there are
+     * fewer members than copies. Its new secret makes it reject the old causal contexts.
      */
     public Ring successor(long epoch, Collection<NodeId> members, Zones zones) {
         RingSettings goal = target.map(Target::settings).orElse(settings);
@@ -238,14 +231,12 @@ public record Ring(
                 && members.containsAll(holders());
     }
 
-    /** Whether the ring is stable for these voters: no change is due, and all replicas are FULL. */
+    /** Whether the ring needs no change for these voters, and no replica joins or leaves. */
     public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
     }
 
-    /**
-     * The nodes that get every write. Fewer than the copies if the cluster has become too small.
-     */
+    /** The nodes that get every write. Fewer than N if the cluster has become too small. */
     public List<NodeId> replicas() {
         return nodes(Stage::isReplica);
     }
@@ -282,10 +273,7 @@ public record Ring(
         return nodes;
     }
 
-    /**
-     * The lifecycle stage of a seat (replica slot). A seat that this version of the ring lacks
-     * counts as NEW.
-     */
+    /** The stage of the replica in this slot; NEW if only a later ring version has the slot. */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }
@@ -299,7 +287,7 @@ public record Ring(
                         : settings.equals(earlier.settings));
     }
 
-    /** The node's seat (replica slot), or empty if the node is neither a replica nor leaving. */
+    /** The index of the node's replica slot; empty if it is neither a replica nor leaving. */
     public OptionalInt seatOf(NodeId node) {
         for (int index = seats.size() - 1; index >= 0; index--) {
             Seat seat = seats.get(index);

@@ -22,8 +22,8 @@ public final class RingAlteration {
     private RingAlteration() {}
 
     /**
-     * Starts an alteration. Returns the same ring if it already has the requested quorums and
-     * replicas, or is already changing to them.
+     * Starts changing a ring's quorums or replicas. Returns the same ring if it already has the
+     * requested ones, or is already changing to them.
      */
     public static Ring begin(Ring ring, Ring.Target requested) {
         RingSettings now = ring.settings();
@@ -33,7 +33,7 @@ public final class RingAlteration {
         boolean isThere = goal.equals(now) && ring.replicas().containsAll(target.replicas());
         if (ring.target().map(target::equals).orElse(isThere)) return ring;
 
-        // Drop replicas that an earlier alteration added and this request omits. Otherwise writes
+        // Drop replicas that an unfinished change added and this request omits. Otherwise writes
         // would wait for them, even if they are dead.
         List<NodeId> dropped = ring.at(Stage.ADDED);
         dropped.removeAll(target.replicas());
@@ -101,9 +101,7 @@ public final class RingAlteration {
         return next(ring, wider, seats, ring.target());
     }
 
-    /**
-     * Takes the next of these steps: raise quorums, lower them, remove surplus replicas, finish.
-     */
+    /** Takes the next step: raises quorums, lowers them, removes surplus replicas, or finishes. */
     private static Ring narrow(Ring ring) {
         Ring.Target target = ring.target().orElseThrow();
         RingSettings now = ring.settings();
@@ -123,10 +121,7 @@ public final class RingAlteration {
         return next(ring, goal, leaving, ring.target());
     }
 
-    /**
-     * The ring's seats (replica slots), with the given nodes RETIRING, and any other retiring nodes
-     * back to FULL (ordinary replicas).
-     */
+    /** The ring's replica slots, with exactly the given nodes marked as about to leave. */
     private static List<Seat> retiring(Ring ring, List<NodeId> nodes) {
         List<Seat> full = restaged(ring.seats(), ring.replicas(), Stage.RETIRING, Stage.FULL);
         return restaged(full, nodes, Stage.FULL, Stage.RETIRING);

@@ -16,9 +16,9 @@ public sealed interface RingChange {
     record Left(int seat) implements RingChange {}
 
     /**
-     * The directory adopts a newer ring version from a replica. Versions also spread with the
-     * ring's messages. So after recovery from a lost majority, the remaining member may know a
-     * version that its log never received.
+     * Makes the keyspace directory adopt a newer ring version that a replica knows. After recovery
+     * from a lost majority, the survivor may have learned a version from its peers' messages that
+     * its directory log never received.
      */
     record Adopt(Ring later) implements RingChange {}
 

@@ -18,8 +18,8 @@ public final class RingCodec {
     private static final int ADVANCE = 5;
 
     /**
-     * The first value in the encoding of a ring whose quorums or replicas were altered. Other rings
-     * start with their replica count instead.
+     * The first number in the encoding of a ring whose quorums or replicas were ever changed. Other
+     * rings start with their replica count, which is never 0.
      */
     private static final int ALTERED = 0;
 

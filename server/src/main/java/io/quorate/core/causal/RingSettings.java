@@ -9,7 +9,9 @@ package io.quorate.core.causal;
  */
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 
-    /** The maximum replica count. With more, one value from each would not fit a message. */
+    /**
+     * The largest N. With more replicas, a row with one value from each would not fit a message.
+     */
     public static final int COPIES_MAX = 5;
 
     /**
@@ -18,10 +20,7 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
      */
     public static final int SIBLING_BYTES_MAX = 6 << 20;
 
-    /**
-     * The replica limit while a ring's replicas are being changed, when it has both the old and the
-     * new ones.
-     */
+    /** The largest N while replicas are being replaced, when old and new ones both count. */
     static final int COPIES_MAX_WHILE_ALTERED = 2 * COPIES_MAX;
 
     /** What a read shows of concurrent writes. */

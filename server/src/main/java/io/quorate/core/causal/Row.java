@@ -54,16 +54,16 @@ public record Row(List<Sibling> siblings, DotSet context) {
     }
 
     /**
-     * The stored form of this row. It omits the causal context that {@code base}, the gap-free part
-     * of the replica's version vector, already covers.
+     * This row as it is stored: without the part of its causal context that the replica's version
+     * vector ({@code base}) already covers.
      */
     public Row strip(DotSet base) {
         return new Row(siblings, context.runsNotCoveredBy(base));
     }
 
     /**
-     * Reverses {@code strip} before a merge: adds {@code base} (the gap-free part of the replica's
-     * version vector) and the siblings' dots to the causal context.
+     * Restores a stored row's full causal context before a merge, by adding the replica's version
+     * vector ({@code base}) and the ids of the row's own values.
      */
     public Row fill(DotSet base) {
         DotSet filled = context.with(base);
@@ -84,14 +84,12 @@ public record Row(List<Sibling> siblings, DotSet context) {
     }
 
     /**
-     * Whether a stored row has a tombstone: a delete, or a context without siblings. It is pruned
-     * later.
+     * Whether a stored row has a tombstone: a delete marker, or a causal context without values.
      */
     public boolean hasTombstone() {
         return siblings.isEmpty() ? !context.isEmpty() : values().size() < siblings.size();
     }
 
-    /** The dots of the siblings. */
     public DotSet dots() {
         if (siblings.size() == 1) return DotSet.of(siblings.getFirst().dot());
         List<DotSet.Run> runs = new ArrayList<>(siblings.size());

@@ -8,10 +8,10 @@ import java.util.Optional;
 /** Encodes rows and sets of dots for the store, messages and contexts. */
 public final class RowCodec {
 
-    /** The most runs in a decoded dot set. Real sets have about one per replica. */
+    /** The most ranges in a decoded set of write ids. Real sets have about one per replica. */
     public static final int RUNS_MAX = 8_192;
 
-    /** The most siblings that a row may have for every release to decode it. */
+    /** The most concurrent values of a key. Older releases cannot decode a row with more. */
     public static final int SIBLINGS_MAX = 1_024;
 
     /** The sibling limit for the row of a set, which has one sibling per element. */

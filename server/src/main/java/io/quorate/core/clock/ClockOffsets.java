@@ -36,7 +36,7 @@ public final class ClockOffsets {
     /** The fewest clocks for a common time: with two, nobody can tell which one is wrong. */
     private static final int CLOCKS_MIN = 3;
 
-    /** The assumed drift: at most one microsecond in this many, twice NTP's slew limit. */
+    /** The assumed clock drift is one microsecond per this many (0.1%), twice NTP's slew limit. */
     static final long MICROS_PER_DRIFT = 1_000;
 
     /** The latest accepted time, about the year 11,000, so that sums cannot overflow. */
@@ -59,13 +59,13 @@ public final class ClockOffsets {
 
     private final Set<NodeId> learners = new TreeSet<>();
 
-    /** Sets the learners. Their clocks count only once sampled: a standby site may be down. */
+    /** Sets the learners. One that was never sampled is ignored, as a standby site may be down. */
     public void setLearners(Collection<NodeId> ids) {
         learners.clear();
         learners.addAll(ids);
     }
 
-    /** How many clocks count, with this member's own. */
+    /** How many clocks the median is taken over, including this member's own. */
     private int members() {
         int members = 1;
         for (var peer : peers.entrySet()) {
@@ -81,8 +81,8 @@ public final class ClockOffsets {
     }
 
     /**
-     * Adds a reading of a peer's clock. One that contradicts earlier ones replaces them, because
-     * that clock was set.
+     * Adds a sample of a peer's clock. Older samples that contradict it are dropped, because the
+     * peer's clock must have been stepped.
      */
     public void add(NodeId peer, long sentNanos, long receivedNanos, long wallMicros) {
         ArrayDeque<Sample> samples = peers.get(peer);
@@ -120,18 +120,18 @@ public final class ClockOffsets {
         return Optional.of(new Estimate(lows[(members - 1) / 2 - unread], highs[members / 2]));
     }
 
-    /** How far this member's clock is ahead of the common time; empty while that is unknown. */
+    /** How far this member's clock is ahead of the median of all clocks; empty if unknown. */
     public Optional<Estimate> ownOffset(long nowNanos, long wallMicros) {
         return commonTime(nowNanos, wallMicros).map(Estimate.exactly(wallMicros)::minus);
     }
 
-    /** How far a peer's clock is ahead of the common time; empty while that is unknown. */
+    /** How far a peer's clock is ahead of the median of all clocks; empty if unknown. */
     public Optional<Estimate> offset(NodeId peer, long nowNanos, long wallMicros) {
         return time(peer, nowNanos)
                 .flatMap(its -> commonTime(nowNanos, wallMicros).map(its::minus));
     }
 
-    /** The current time, with bounds for callers that must not be early, or not be late. */
+    /** The current time, with a lower and an upper bound for decisions such as expiry. */
     public ClockReading read(long nowNanos, long wallMicros) {
         Optional<Estimate> median = median(nowNanos, wallMicros);
         long corrected = wallMicros;

@@ -1,2 +1,2 @@
-/** Estimates how far the members' wall clocks are from their common time. */
+/** Estimates how far each member's wall clock is from the median of all members' clocks. */
 package io.quorate.core.clock;

@@ -23,13 +23,13 @@ import java.util.function.Predicate;
  */
 final class ClockExchange {
 
-    /** The minimum interval between extra clock exchanges, which waiting sessions trigger. */
+    /** The delay of a report exchange between two ticks, which caps the rate of such exchanges. */
     private static final long EARLY_EXCHANGE_NANOS = 20_000_000;
 
     private final RingContext ctx;
     private final Timers.Timer earlyExchange;
 
-    /** The last report of each member, under the current ring. */
+    /** Each member's last report of the writes that it has. Cleared when the ring changes. */
     private final Map<NodeId, ClockReport> reports = new TreeMap<>();
 
     /**
@@ -39,9 +39,9 @@ final class ClockExchange {
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For each member, how many ticks it has left a request unanswered. A pause of this process
-     * counts as one tick. Counting starts once the ring is on disk, because no reports are
-     * exchanged earlier.
+     * For each member, for how many ticks (seconds) it has not answered this member's report. A
+     * pause of this process counts as one tick. No reports are sent or counted until the ring is on
+     * disk.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 
@@ -73,7 +73,6 @@ final class ClockExchange {
         return missedTicks.getOrDefault(member, 0);
     }
 
-    /** This member's report. */
     ClockReport ownReport(NodeId to) {
         RingMetadata durable = ctx.buffer.durable();
         NodeClock clock = ctx.isHealthy() ? durable.clock() : NodeClock.NONE;
@@ -88,8 +87,8 @@ final class ClockExchange {
     }
 
     /**
-     * Sends this member's clock report to each peer that disagrees with it, and to all witnesses
-     * (members that must report before a gap in the clock is closed).
+     * Sends this member's report to each peer that has seen other writes, and to the {@code
+     * witnesses}: further members whose reports the background work is waiting for.
      */
     void tick(List<NodeId> witnesses) {
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
@@ -113,7 +112,7 @@ final class ClockExchange {
                 && its.digest() == ownReport.digest();
     }
 
-    /** Schedules an exchange with all peers, without waiting for the next tick. */
+    /** Schedules an exchange of reports with all peers, without waiting for the next tick. */
     void exchangeSoon() {
         if (earlyExchange.isSet() || ctx.is(ReplicaCondition.OUTSIDE)) return;
         earlyExchange.set(EARLY_EXCHANGE_NANOS, () -> ctx.peers().forEach(this::sendCompare));

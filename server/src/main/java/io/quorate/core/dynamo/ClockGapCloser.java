@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Closes the gaps that past incarnations (starts of a replica) and former replicas leave in this
- * replica's version vector, so that it needs only one range of dots (write ids) per replica slot. A
- * write inside a closed gap would count as seen and deleted. So a gap closes only after every
- * member has reported, for several ticks in a row, that it has no such write.
+ * Keeps this replica's version vector small. Each restart or removal of a replica leaves a range of
+ * write ids that were never used, and this class marks those gaps as seen. A real write in such a
+ * gap would then count as deleted. So a gap closes only after every member has reported, for
+ * several ticks in a row, that it has no write there.
  */
 final class ClockGapCloser {
 
-    /** The ticks to wait before closing a gap: longer than any request keeps a row in memory. */
+    /** The ticks (seconds) before a gap closes: longer than any request keeps a row in memory. */
     private static final int QUIET_TICKS = 6;
 
     private final RingContext ctx;
@@ -28,7 +28,7 @@ final class ClockGapCloser {
         this.ctx = ctx;
     }
 
-    /** The members that must report before the current gaps can be closed. */
+    /** The members that must confirm that they have no write in the version vector's gaps. */
     List<NodeId> witnesses() {
         if (gaps.isEmpty()) return List.of();
         return Stream.concat(ctx.peers().stream(), nonHolders().stream()).toList();

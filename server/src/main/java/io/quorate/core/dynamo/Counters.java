@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counter CRDTs. Each sibling is a share: the sum that one incarnation (start) of one replica has
- * counted. Only that incarnation replaces its share, so no increment is counted twice.
+ * Counter CRDTs. A counter is a set of subtotals ("shares"), one for each start of each replica.
+ * Only the process that owns a share replaces it, so no increment is counted twice.
  */
 final class Counters {
 
     private Counters() {}
 
     /**
-     * Sums a counter's shares (per-replica subtotals), which are sorted by dot. Only the latest
-     * share of each incarnation (start of a replica) counts.
+     * Sums a counter's subtotals, given in order of write id. If one start of a replica has written
+     * several, only its latest counts.
      */
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
@@ -47,12 +47,12 @@ final class Counters {
     }
 
     /**
-     * The dots (write ids) of the counter shares (per-replica subtotals) that a write folds into
-     * its own share. To keep rows small, these include shares from this replica's earlier starts
-     * and from former replicas, once all their writes are known. Only one replica may fold a share:
-     * its owner or, if the owner is gone, the replica with the lowest slot number.
+     * The write ids of the counter subtotals that an increment folds into its own subtotal. To keep
+     * rows small, these include the subtotals of this replica's earlier starts and of removed
+     * replicas, once all their writes have arrived. Only one replica may fold a subtotal: its owner
+     * or, if the owner was removed, the replica with the lowest slot number.
      *
-     * @param seen the clock of the write's coordinator
+     * @param seen the version vector of the increment's coordinator
      */
     static DotSet takenOverBy(Dot write, Ring ring, DotSet seen) {
         DotSet own = DotSet.of(write).gapless();

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * Incremental anti-entropy: pulls the rows of writes that a peer has reported and this replica
- * lacks. One page is in flight at a time, and the next is requested once that one is on disk.
+ * lacks. The next page of rows is requested only when the previous page is on disk.
  */
 final class DeltaSync {
 
@@ -60,7 +60,7 @@ final class DeltaSync {
         pullIfBehind();
     }
 
-    /** Merges a page of pulled rows. A late page is still valid, so it is merged too. */
+    /** Merges a page of rows pulled from a peer. A page that arrives late is still valid. */
     void onMissing(NodeId from, RingMessage.Missing missing) {
         if (!ctx.acceptsRows()) return;
         SortedMap<Bytes, DotSet> writes = new TreeMap<>();

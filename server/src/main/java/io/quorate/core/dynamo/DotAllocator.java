@@ -7,15 +7,16 @@ import io.quorate.core.dynamo.api.NodeClock;
 import java.util.Optional;
 
 /**
- * Allocates this replica's dots (write ids). Each start of the replica is an incarnation. Its
- * number is the second at which it starts, or higher if the replica already knows of an incarnation
- * that high. So uniqueness depends on the wall clock only after a disk has lost data.
+ * Allocates this replica's dots (write ids). Each start of the replica begins a new series of dots,
+ * an incarnation. The incarnation's number is the current second, or higher if the stored dots
+ * already reach that number. So uniqueness depends on the wall clock only after a disk has lost
+ * data.
  */
 final class DotAllocator {
 
     /**
-     * Incarnation numbers count seconds from here, the start of 2025. After 2091 they go up by one
-     * with each start.
+     * The start of 2025 in Unix time. Each start of a replica is numbered by the seconds since
+     * then. After 2091 the numbers go up by one with each start instead.
      */
     private static final long FIRST_SECOND = 1_735_689_600;
 
@@ -29,15 +30,13 @@ final class DotAllocator {
         this.ctx = ctx;
     }
 
-    /** The dots of this replica's earlier incarnations, which it will never issue again. */
+    /** The write ids of this replica's earlier starts, which it will never issue again. */
     DotSet retiredDots() {
         renew();
         return DotSet.before(ctx.seat(), incarnation);
     }
 
-    /**
-     * The next dot of this serving replica; empty if its seat (replica slot) has used up all dots.
-     */
+    /** This replica's next write id; empty if it has used up all of its ids. */
     Optional<Dot> next() {
         renew();
         if (incarnation >= Dot.INCARNATIONS - 1) return Optional.empty();
@@ -46,8 +45,9 @@ final class DotAllocator {
     }
 
     /**
-     * Whether a restart cannot issue this dot again. That holds once the disk has a dot of the same
-     * incarnation, or the wall clock has passed the incarnation's second.
+     * Whether this write id cannot be issued again after a crash. A restart picks a higher series
+     * of ids if the disk has an id of this series, or if the wall clock has passed the second that
+     * numbers the series.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()
@@ -63,8 +63,8 @@ final class DotAllocator {
     }
 
     /**
-     * Starts a new incarnation (series of dots), unless the current one is intact: the replica's
-     * clock holds exactly those of its dots that this process issued.
+     * Starts a new series of write ids, unless the current series is intact: the replica's version
+     * vector has exactly those ids of the series that this process issued.
      */
     private void renew() {
         NodeClock clock = ctx.buffer.clock();

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 final class ExpirySweeper {
 
-    /** Each replica waits this much longer than the previous one, so usually only one deletes. */
+    /** Staggers the replicas' sweeps by this much, so that usually only one deletes a value. */
     private static final long STAGGER_MILLIS = 2_000;
 
     /** The longest sleep between sweeps. It is bounded because the wall clock may jump. */
@@ -24,15 +24,12 @@ final class ExpirySweeper {
     private final WriteCoordinator writes;
     private final Timers.Timer timer;
 
-    /**
-     * Where the next scan of the expiry index starts, past deleted entries; empty if the index is
-     * empty.
-     */
+    /** Where the next scan of the expiry index starts; empty if the index has no entries. */
     private Optional<Expiry> next = Optional.of(Expiry.FIRST);
 
     private boolean isSweeping;
 
-    /** The first entry of this page whose delete was refused. */
+    /** The first expired key of the current page whose delete was refused, and must be retried. */
     private Optional<Expiry> refused = Optional.empty();
 
     ExpirySweeper(RingContext ctx, WriteCoordinator writes) {

@@ -9,8 +9,9 @@ import io.quorate.core.NodeId;
 final class GracefulShutdown {
 
     /**
-     * How long a member may still forward a write after this replica responded to it: the time for
-     * which {@link WriteForwarder} trusts a response, plus a slow round trip.
+     * How long a stopping replica waits for forwarded writes after its last response to a member.
+     * {@link WriteForwarder} sends writes to a replica that has responded in the last 100 ms; the
+     * rest allows for a slow round trip.
      */
     private static final long LINGER_NANOS = 500_000_000;
 

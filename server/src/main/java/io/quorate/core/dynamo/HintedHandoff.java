@@ -22,7 +22,7 @@ final class HintedHandoff {
     private final RingContext ctx;
     private final WriteBuffer buffer;
 
-    /** The hints that have a pending edit, which the store does not show yet. */
+    /** The hints that are being added or removed, which the store does not show yet. */
     private final Set<Hint.Id> changing = new LinkedHashSet<>();
 
     HintedHandoff(RingContext ctx) {
@@ -69,8 +69,8 @@ final class HintedHandoff {
     }
 
     /**
-     * The hints to send to a replica: its own, or a former replica's, which may be the last copies
-     * of their writes.
+     * The hints to send to a replica: those stored for it, or those stored for a removed replica,
+     * which may be the last copies of their writes.
      */
     private List<Hint> hintsFor(NodeId replica, int countMax) {
         List<Ring.Seat> seats = ctx.ring().seats();

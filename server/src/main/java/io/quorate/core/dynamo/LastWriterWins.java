@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class LastWriterWins {
 
-    /** A timestamp more than this far ahead of the wall clock does not advance this clock. */
+    /** Timestamps further ahead of the wall clock than this do not advance the hybrid clock. */
     private static final long AHEAD_MICROS_MAX = 60_000_000;
 
     private static final Comparator<Sibling> ORDER =
@@ -54,7 +54,7 @@ final class LastWriterWins {
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
-    /** The timestamp for a new write: after those in the row, unless they are too far ahead. */
+    /** A new write's timestamp: after all in the row, except those far ahead of the wall clock. */
     long stamp(long wallMillis, Row over) {
         long wall = wallMillis * 1_000;
         long stamp = after(lastMicros, wall);

@@ -24,24 +24,23 @@ import java.util.OptionalLong;
 final class LocalWriter {
 
     /**
-     * The most siblings that puts without a context may leave in a row, per coordinator. Merges
-     * have no such limit, because it would block repair.
+     * The most concurrent values of a key that one coordinator accepts from blind puts (without a
+     * causal context). Merges have no such limit, because it would block repair.
      */
     private static final int SIBLINGS_MAX = 16;
 
     /**
-     * The most siblings that writes with a context may leave in a row, split among the replicas.
-     * Each such writer adds at most one, and the next write that has read them all replaces them.
-     * The rest of a row's capacity is kept for deletes.
+     * The most concurrent values of a key that writes with a causal context may leave, split among
+     * the replicas. It is below a row's capacity, to keep room for 128 tombstones.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
-    /** Slack added to each replica's byte budget, so that one value can use the whole budget. */
+    /** Added to each replica's byte budget for a key, so that a value of the full size fits. */
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
     /**
-     * The most runs (ranges of write ids) in a causal context returned to a writer. Without a
-     * limit, each put to a key that also has a concurrent sibling would add one run.
+     * The most ranges of write ids in the causal context that a writer gets back. Without a limit,
+     * each put to a key that also has a concurrent value would add one range.
      */
     private static final int CHAIN_RUNS_MAX = 128;
 
@@ -60,7 +59,7 @@ final class LocalWriter {
 
     record Rejected(RingReply.Refused why) implements Result {}
 
-    /** A new sibling, and the dots that it supersedes in addition to the write's context. */
+    /** A new value or tombstone, and what it replaces beyond the client's causal context. */
     private record Change(Sibling sibling, DotSet replaced, Runnable whenWritten) {
         Change(Sibling sibling, DotSet replaced) {
             this(sibling, replaced, () -> {});
@@ -75,7 +74,7 @@ final class LocalWriter {
         this.ctx = ctx;
     }
 
-    /** Assigns a dot to a write and applies it, unless it exceeds a limit. */
+    /** Assigns an id to a write and applies it to the local row, unless it exceeds a limit. */
     Result apply(RingMessage.Coordinate write) {
         Optional<Dot> next = ctx.dotAllocator.next();
         if (next.isEmpty()) return new Rejected(RingRefusals.SIBLINGS_FULL);
@@ -138,8 +137,8 @@ final class LocalWriter {
     }
 
     /**
-     * For a counter delete: shrinks this replica's share (its subtotal of the counter) to the
-     * increments that the delete has not seen.
+     * For a counter delete: shrinks this replica's subtotal to the increments that the delete has
+     * not seen. Empty if the delete needs no such step, or those increments are not known.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -166,8 +165,8 @@ final class LocalWriter {
     }
 
     /**
-     * Builds the delete of expired values. Under last-writer-wins it takes the expired write's
-     * place in timestamp order, so no older value reappears and no newer one is lost.
+     * Builds the tombstone for a key's expired values. Under last-writer-wins it is timestamped
+     * just before the last expired write, so no older value reappears and no newer one is lost.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));
@@ -210,7 +209,10 @@ final class LocalWriter {
         return ctx.quota.isExceeded(now, then);
     }
 
-    /** The siblings that a write supersedes although its writer has not seen them. */
+    /**
+     * The versions that a write replaces even if its client has not read them: all of them under
+     * last-writer-wins, and otherwise only the tombstones, once those have piled up.
+     */
     private DotSet implied(Row row) {
         if (LastWriterWins.appliesTo(ctx.ring())) return row.dots();
         DotSet deletes = row.filter(Sibling::isDelete).dots();
@@ -218,9 +220,9 @@ final class LocalWriter {
     }
 
     /**
-     * Whether this coordinator exceeds its share of a row's sibling limits, which the replicas
-     * split equally. It is also charged for former replicas' values, and for whatever other
-     * replicas hold beyond their shares, which shrink when the ring grows.
+     * Whether this coordinator has used up its part of a key's limits on concurrent values. The
+     * replicas split the limits equally. The coordinator is also charged for removed replicas'
+     * values, and for what other replicas hold beyond their parts, which shrink when N grows.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();
@@ -243,9 +245,7 @@ final class LocalWriter {
         return count > (write.hasContext() ? countShare : SIBLINGS_MAX) || bytes > bytesShare;
     }
 
-    /**
-     * The context for the writer's next write. It covers no sibling that the writer has not seen.
-     */
+    /** The causal context for the client's next write. It covers no value unknown to the client. */
     private static DotSet nextContext(Row own, Row after) {
         if (after.siblings().size() == 1) return after.context();
         return own.context().runCount() <= CHAIN_RUNS_MAX ? own.context() : own.dots();

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**
-     * Merges a peer's row. A joining replica acknowledges it toward W only if it is an extra
-     * replica, not a replacement.
+     * Merges a row that a peer sent, and acknowledges it once it is on disk. A replica that is
+     * still joining acknowledges only if it raises N, not if it replaces another replica.
      */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;
@@ -69,8 +69,8 @@ record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
     }
 
     /**
-     * Serves a page of a full sync. First checks the rows for corruption, since the peer would take
-     * a lost row for a deleted key.
+     * Serves a page of a full sync. Before the first page it checks the local rows for corruption,
+     * because the peer would mistake a lost row for a deleted key.
      */
     void onFullSync(NodeId from, RingMessage.FullSyncRequest request) {
         if (!ctx.isHealthy() || !ctx.peers().contains(from)) return;

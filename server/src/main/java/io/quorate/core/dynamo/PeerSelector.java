@@ -54,7 +54,8 @@ final class PeerSelector {
     }
 
     /**
-     * The nodes not known to be down, this member first. Each member orders the rest differently.
+     * The given nodes without those known to be down, in the order in which to ask them: this
+     * member first, suspects last. Each member starts at another node, to spread the load.
      */
     List<NodeId> alive(List<NodeId> nodes) {
         List<NodeId> alive = new ArrayList<>(nodes);
@@ -64,7 +65,7 @@ final class PeerSelector {
         return alive;
     }
 
-    /** The members that store no rows of the ring, only hints. */
+    /** The cluster members that are no replicas of this keyspace, and only store hints for it. */
     List<NodeId> nonHolders(Ring ring) {
         List<NodeId> nonHolders = new ArrayList<>(members);
         nonHolders.removeAll(ring.holders());

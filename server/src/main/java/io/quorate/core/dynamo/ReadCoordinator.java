@@ -58,7 +58,7 @@ final class ReadCoordinator {
         if (read != null) read.onPage(from, response);
     }
 
-    /** Aborts open reads for a retry: pages read under the old quorums do not satisfy the new. */
+    /** Restarts the open reads after R or W has changed, as their responses may now be too few. */
     void onSettingsChanged() {
         List.copyOf(reads.values()).forEach(read -> read.refuse(RingRefusals.ALTERED));
     }

@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Read repair: merges the pages of one read, repairs the stale replicas, and responds. A write that
- * only one replica has could be read once and then vanish. So a confirmed read responds only when N
- * - R + 1 replicas have its result: any R replicas then include one of them.
+ * Read repair: merges the replicas' responses to one read, repairs the stale replicas, and
+ * responds. A write that only one replica has could be read once and then vanish. So by default a
+ * majority read responds only when N-R+1 replicas have its result: any R replicas then include one
+ * of them.
  */
 final class ReadRepairer {
 
@@ -41,7 +42,7 @@ final class ReadRepairer {
     private DotSet seen = DotSet.NONE;
     private boolean isConfirmed = true;
 
-    /** The repairs that the response waits for, and one more until all rows are merged. */
+    /** How many read repairs the response waits for, plus one while rows are still being merged. */
     private int pending = 1;
 
     ReadRepairer(
@@ -96,9 +97,7 @@ final class ReadRepairer {
         return LastWriterWins.withoutDeleted(ctx.ring(), merged);
     }
 
-    /**
-     * Whether a key was deleted and its tombstone pruned, so that only a context shows the delete.
-     */
+    /** Whether a replica returned a value that was deleted, and whose tombstone is already gone. */
     private boolean isPruned(Bytes key, Row merged) {
         return merged.siblings().isEmpty()
                 && pages.values().stream().anyMatch(page -> !page.filled(key).values().isEmpty());
@@ -146,8 +145,8 @@ final class ReadRepairer {
     }
 
     /**
-     * What a replica lacks of the merged row, if anything. A difference in context alone is
-     * ignored, because writes to other keys cause those.
+     * What a replica lacks of the merged row, if anything. A replica that differs only in its
+     * causal context needs no repair, because writes to other keys cause such differences.
      */
     private Optional<RingReply.Repaired> shortfall(NodeId replica, Bytes key, Row merged) {
         Row its = pages.get(replica).filled(key);
@@ -164,8 +163,8 @@ final class ReadRepairer {
 
     /**
      * The writes that the session's later reads must see. Gaps between write ids are filled, which
-     * keeps the token small. A read for a backup leaves the gaps if it can, since a gap may be a
-     * write that only a dead replica has.
+     * keeps the session token small. A read for a backup leaves the gaps if it can, since a gap may
+     * be a write that only a dead replica has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

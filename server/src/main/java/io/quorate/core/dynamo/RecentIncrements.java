@@ -9,16 +9,13 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The latest counter increments that this replica coordinated. A share (one replica's part of a
- * counter) is a sum, so a concurrent delete cannot tell which of its increments it has seen. This
- * history lets the share's owner work that out. It is kept only in memory; without it, the whole
- * share survives the delete.
+ * The latest counter increments that this replica coordinated. A replica stores only their sum, but
+ * a concurrent delete must remove just the increments that it has seen. This history tells the two
+ * apart. It is kept only in memory; without it, the whole sum survives the delete.
  */
 final class RecentIncrements {
 
-    /**
-     * Room for a few thousand increments: enough, as a delete follows its read within milliseconds.
-     */
+    /** Room for a few thousand increments. A delete needs only those of the last milliseconds. */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int INCREMENT_BYTES = 64;
@@ -29,8 +26,8 @@ final class RecentIncrements {
         final long amount;
 
         /**
-         * Whether the history cannot be followed back past this increment, because the new share
-         * (this replica's subtotal) was not simply the previous share plus the amount.
+         * Whether the history ends at this increment, because the subtotal that it wrote was not
+         * simply the previous subtotal plus its amount.
          */
         boolean isBase;
 
@@ -58,7 +55,7 @@ final class RecentIncrements {
     /**
      * Records an increment.
      *
-     * @param replaced the shares that the increment folded into its own
+     * @param replaced the ids of the counter's earlier subtotals, which the new one includes
      */
     void add(Bytes key, Dot dot, long amount, DotSet replaced) {
         boolean isBase = replaced.size() == 0 || !DotSet.of(dot).gapless().covers(replaced);
@@ -72,10 +69,10 @@ final class RecentIncrements {
     }
 
     /**
-     * The increments in this replica's share that a delete has not seen. Empty if the delete saw
-     * none of the share, or if the history cannot tell.
+     * The increments in this replica's subtotal of a counter that a delete has not seen. Empty if
+     * the delete saw none of the subtotal, or if the history cannot tell.
      *
-     * @param share the dot of the share, which is of this incarnation
+     * @param share the write id of the subtotal, which this process wrote
      */
     Optional<Rest> unseenBy(Bytes key, Dot share, DotSet seen) {
         DotSet ofIncarnation = DotSet.of(share).gapless();
@@ -83,8 +80,7 @@ final class RecentIncrements {
         Optional<Rest> rest = Optional.empty();
         for (Increment each : increments.reversed()) {
             if (!each.key.equals(key)) continue;
-            // If the delete saw the latest increment, the share is only an earlier delete's
-            // remainder.
+            // The delete has seen this increment, so only the later ones survive.
             if (seen.covers(each.dot))
                 return Optional.of(rest.orElse(new Rest(Optional.empty(), () -> {})));
             if (each.isBase || !ofIncarnation.covers(each.dot)) return Optional.empty();

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Runs a requested repair: makes the replicas compare clocks now, and waits until they agree. Any
- * member can coordinate.
+ * Runs an operator's repair: starts anti-entropy now, and waits until all replicas have the same
+ * writes. Any member can coordinate.
  */
 final class RepairCoordinator {
 
@@ -77,7 +77,9 @@ final class RepairCoordinator {
             return new RingReply.Compared(replicas, behind, silent);
         }
 
-        /** Whether another replica has seen the same writes but has a different digest. */
+        /**
+         * Whether another replica reports the same writes as this one, but another digest of rows.
+         */
         private boolean differs(NodeId replica) {
             ClockReport own = reports.get(replica);
             return reports.values().stream()

@@ -26,7 +26,7 @@ final class ReplicaBootstrap {
     /** The peers with which a full sync has completed since the last data loss. */
     private final Set<NodeId> syncedPeers = new TreeSet<>();
 
-    /** The peers that reported the same clock but a different digest. */
+    /** The peers that have seen the same writes as this replica, but whose row digests differ. */
     private final Set<NodeId> differing = new TreeSet<>();
 
     private Optional<FullSync> fullSync = Optional.empty();
@@ -57,10 +57,7 @@ final class ReplicaBootstrap {
         ctx.clockExchange.exchangeSoon();
     }
 
-    /**
-     * Discards all full sync progress. Needed after data loss, or when this member's seat (replica
-     * slot) changes.
-     */
+    /** Discards all full sync progress, after data loss or a change of this replica's slot. */
     void restart() {
         syncedPeers.clear();
         hasSyncedWithCompletePeer = false;

@@ -28,10 +28,7 @@ record RequestDispatcher(
     static final long TIMEOUT_NANOS_MAX = 5_000_000_000L;
     private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-    /**
-     * The most runs of dots (ranges of write ids) in a session token. A real token has about one
-     * per replica.
-     */
+    /** The most ranges of write ids in a session token. A real one has about one per replica. */
     private static final int FLOOR_RUNS_MAX = 1_024;
 
     /** The largest value that members accept before {@link ClusterVersion#WITH_HIGHER_LIMITS}. */
@@ -138,8 +135,9 @@ record RequestDispatcher(
     }
 
     /**
-     * Reads from a quorum before writing. The coordinator alone may lack a value, and would then
-     * delete nothing; or it may have missed a counter's delete, and would add to the old count.
+     * Reads from a quorum before a delete, a set removal or an increment. The coordinator alone may
+     * lack a value, and would then delete nothing. Or it may have missed a counter's delete, and
+     * would add to the old count.
      */
     private void readAndWrite(Write write, CallContext callContext) {
         Consumer<RingReply> then =

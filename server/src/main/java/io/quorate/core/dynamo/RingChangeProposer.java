@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class RingChangeProposer {
 
-    /** After this many silent ticks a removed member is dropped, with any writes only it has. */
+    /** After this many seconds of silence a removed replica is dropped, even with unsent writes. */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
@@ -63,8 +63,9 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether the change of replicas or quorums may take its next step. The replicas' clock reports
-     * are all from this ring version, so they include every write made under earlier versions.
+     * Whether a change of replicas or quorums may take its next step: all replicas must have every
+     * write made under earlier ring versions. Their reports show that, because all were sent under
+     * the current version.
      */
     private boolean mayAdvance() {
         ClockExchange exchange = ctx.clockExchange;
@@ -85,9 +86,9 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether to stop waiting for a silent leaving replica. Never if it is still a member, or if
-     * this replica lacks the data (the keyspace would come back empty): only the operator may
-     * decide those cases.
+     * Whether to stop waiting for a leaving replica that does not answer. Only the operator may
+     * decide that if the replica is still a cluster member, or if this replica lacks the data, so
+     * that the keyspace would come back empty.
      */
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)

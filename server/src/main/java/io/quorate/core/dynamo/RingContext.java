@@ -35,7 +35,7 @@ final class RingContext {
     /** The delay before an unanswered idempotent request is sent again. */
     static final long RESEND_NANOS = 200_000_000;
 
-    /** The pause between two pages of local work, in which the loop serves clients. */
+    /** The pause between two batches of background work, in which the event loop serves clients. */
     static final long PAUSE_NANOS = 10_000_000;
 
     final NodeId self;
@@ -99,7 +99,7 @@ final class RingContext {
         return buffer.durable().ring().version() == ring().version();
     }
 
-    /** This member's seat (replica slot). Throws if it has none. */
+    /** The index of this member's replica slot in the ring. Throws if it is not a replica. */
     int seat() {
         return ring().seatOf(self).orElseThrow();
     }
@@ -109,7 +109,10 @@ final class RingContext {
         return peerSelector.others(ring().holders());
     }
 
-    /** This replica's condition. It worsens at once, but improves only once that is on disk. */
+    /**
+     * Whether this member serves, joins, leaves and so on. It stops serving at once, but starts
+     * only when that change is on disk.
+     */
     ReplicaCondition condition() {
         ReplicaCondition buffered = buffer.metadata().condition(self);
         ReplicaCondition durable = buffer.durable().condition(self);
@@ -161,17 +164,17 @@ final class RingContext {
     }
 
     /**
-     * Whether this member may send and store the formats of a {@link ClusterVersion}. It must
-     * always accept them: peers learn of a version at different times, and a restart briefly
-     * forgets it.
+     * Whether this member may send and store the formats of a {@link ClusterVersion}. It must read
+     * them regardless: peers learn of a version at different times, and a restart briefly forgets
+     * it.
      */
     boolean hasVersion(int version) {
         return clusterVersion >= version;
     }
 
     /**
-     * Whether {@link ClusterVersion#WITH_RING_TYPES} is in force. An altered ring, or one of
-     * counters or sets, implies it.
+     * Whether all members support times to live, counters and sets. That is also known if this
+     * keyspace already uses a feature of the same cluster version.
      */
     boolean hasTypes() {
         return hasVersion(ClusterVersion.WITH_RING_TYPES)
@@ -215,13 +218,13 @@ final class RingContext {
         return ++lastId;
     }
 
-    /** Schedules the next tick. An idle ring does not tick. */
+    /** Schedules the next run of the background work. An idle keyspace sets no such timer. */
     void scheduleTick() {
         long now = timers.nowNanos();
         if (!nextTick.isSet()) nextTick.set(Alarm.nextMultiple(now, TICK_NANOS) - now, tick);
     }
 
-    /** Sends to any member, including this one. */
+    /** Sends a message to a member. A message to this member is delivered later in this step. */
     void send(NodeId to, RingMessage message) {
         var envelope = new RingEnvelope(ring().version(), message);
         if (to.equals(self)) timers.defer(() -> receive.accept(self, envelope));

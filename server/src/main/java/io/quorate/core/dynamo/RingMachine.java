@@ -92,7 +92,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         return ctx.takeEffects();
     }
 
-    /** Runs work, and abandons it at a corrupt row. Any request that waits for it times out. */
+    /** Runs an action, and aborts it if it reads a corrupt row. Its request then times out. */
     private void run(Runnable work) {
         try {
             work.run();
@@ -205,8 +205,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(ctx.clockExchange.ownReport(from)));
-                // A member outside the ring sends its clock report only when it coordinates a
-                // repair, so compare clocks with the peers soon.
+                // A non-replica sends a report when it coordinates an operator's repair, so
+                // start anti-entropy without waiting for the next tick.
                 if (report.condition() == ReplicaCondition.OUTSIDE)
                     ctx.clockExchange.exchangeSoon();
             }
@@ -253,7 +253,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         sweeper.tick();
     }
 
-    /** Sets the deadline for the next event loop iteration, in case no input arrives. */
+    /** Sets the alarm to the first timer, so that the event loop wakes even if no input arrives. */
     public void arm(Alarm alarm) {
         ctx.timers.arm(alarm);
     }

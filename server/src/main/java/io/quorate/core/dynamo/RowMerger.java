@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Merges rows into the local store, and keeps the clock consistent with them: a dot is added to the
- * clock only together with the row of its key.
+ * Merges rows into the local store, and keeps the replica's version vector consistent with them: a
+ * write id is added to the vector only together with the row of its key.
  */
 final class RowMerger {
 
-    /** The largest row. With a few clocks, it must fit a message and a WAL batch of 8 MiB each. */
+    /** The largest row. With a few version vectors it must fit a message or WAL batch of 8 MiB. */
     static final int ROW_BYTES_MAX = 7 << 20;
 
     enum Result {
@@ -38,7 +38,7 @@ final class RowMerger {
         TOO_LARGE
     }
 
-    /** Recomputes the row totals in key order, allowing for concurrent changes. */
+    /** Counts the keys and bytes of all rows anew, in key order, while writes go on. */
     static final class Recount {
 
         private Bytes position = Bytes.EMPTY;
@@ -55,7 +55,7 @@ final class RowMerger {
         }
 
         /**
-         * Whether a merge has stored a dot that the clock lacks (a stray) since the count began.
+         * Whether a merge has stored a write that the version vector lacks since the count began.
          */
         boolean hasStrays() {
             return hasStrays;
@@ -83,25 +83,21 @@ final class RowMerger {
         this.buffer = ctx.buffer;
     }
 
-    /**
-     * Sets the listener for new entries of the expiry index. It is called once they are durable.
-     */
+    /** Sets the listener that is told of each new entry of the expiry index once it is durable. */
     void onExpiryStored(Consumer<Expiry> listener) {
         expiries = listener;
     }
 
-    /**
-     * Starts a recount of the row totals that tracks concurrent changes, replacing any earlier one.
-     */
+    /** Starts a recount of the row totals, which later merges keep up to date. */
     Recount recount() {
         recount = new Recount();
         return recount;
     }
 
     /**
-     * Records that a full sync has merged the keys before {@code upTo} with a peer that has this
-     * clock. Otherwise a deleted key that has no row on either side could be resurrected by a third
-     * replica.
+     * Records that a full sync has merged the keys before {@code upTo} with a peer whose version
+     * vector is {@code clock}. Otherwise a third replica could resurrect a deleted key that has no
+     * row on either side.
      */
     void setFullSyncProgress(DotSet clock, Bytes upTo) {
         fullSyncClock = clock;
@@ -119,10 +115,10 @@ final class RowMerger {
     }
 
     /**
-     * Merges a row that has its full causal context.
+     * Merges another version of a key's row, given with its full causal context, into the local
+     * one.
      *
-     * @param writes dots of this key whose effect the row includes. They are always added to the
-     *     clock
+     * @param writes ids of writes that the row includes, which are always marked as seen
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
         Row before = buffer.row(key);
@@ -143,7 +139,7 @@ final class RowMerger {
         return seen.with(dots).runCount() <= runsMax ? dots : DotSet.NONE;
     }
 
-    /** Prunes the given deletes from a row, and drops the row if the clock makes it redundant. */
+    /** Removes these tombstones from a key's row, and drops the row if nothing in it is needed. */
     void sweep(Bytes key, DotSet pruned) {
         Row before = buffer.row(key);
         // Older releases kept values that had lost to a delete under last-writer-wins. Drop those
@@ -197,7 +193,7 @@ final class RowMerger {
                 && row.context().runCount() <= RowCodec.RUNS_MAX;
     }
 
-    /** Replaces the clock, and drops the change log entries of dots that it no longer lists. */
+    /** Replaces the version vector, and deletes the change list entries that it no longer needs. */
     void setClock(NodeClock next) {
         RingMetadata metadata = buffer.metadata();
         if (next.equals(metadata.clock()) || !next.fits()) return;

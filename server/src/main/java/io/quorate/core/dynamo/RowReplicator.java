@@ -24,13 +24,13 @@ final class RowReplicator {
     private static final int OVERHEAD_BYTES = 512;
 
     /**
-     * When a replication ends.
+     * How many copies of a row are needed, and how long to wait for them.
      *
-     * @param copies the copies needed; 0 for the keyspace's W at the time of the check
+     * @param copies 0 for the keyspace's current W
      */
     record Goal(int copies, RingRequest.QuorumMode quorumMode, long timeoutNanos) {}
 
-    /** The replicas and hint holders that have fsynced the row. */
+    /** The members that have fsynced the row, as replicas or as a hint for a replica. */
     record Copies(List<NodeId> replicas, List<NodeId> hints, boolean areEnough) {}
 
     private final RingContext ctx;
@@ -40,7 +40,7 @@ final class RowReplicator {
         this.ctx = ctx;
     }
 
-    /** Replicates a write's row. {@code have} includes this replica, unless its disk is slow. */
+    /** Replicates a new write. {@code have} is this replica, or empty if its fsync is late. */
     void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Replication(key, row, Optional.of(dot), goal, then).begin(have);
     }

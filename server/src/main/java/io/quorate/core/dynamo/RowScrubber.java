@@ -18,18 +18,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Scrubs for corruption: checks all rows against their checksums and totals. Clocks do not reveal
- * corruption, and a lost row looks like a deleted key. So a corrupt replica resets its clock, and
- * thus no longer claims that any key is deleted. It keeps its intact rows, which may be the only
- * copies.
+ * Scrubs for corruption: checks all rows against their checksums and totals. To the peers, a lost
+ * row would look like a deleted key, because the version vector still lists its write. So a corrupt
+ * replica resets its version vector. It keeps its intact rows, which may be the only copies.
  */
 final class RowScrubber {
 
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * How long after a scrub this replica may serve full syncs without scrubbing again. It must be
-     * long enough for a waiting requester to try other peers and come back.
+     * How long after a scrub this replica serves full syncs without scrubbing first. It must be
+     * long enough for the peer that asked to try other replicas and come back.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
@@ -37,8 +36,8 @@ final class RowScrubber {
     private static final long NANOS_PER_BYTE = 120;
 
     /**
-     * The most runs to which adopting strays (stored dots that the clock lacks) may grow the clock.
-     * They arrive in key order, which fragments it.
+     * A scrub adds stored writes to the version vector only while that has fewer ranges than this.
+     * The scrub finds them in key order, not in order of their ids, so each may add a range.
      */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
 
@@ -51,8 +50,8 @@ final class RowScrubber {
     private Optional<RowMerger.Recount> recount = Optional.empty();
 
     /**
-     * Whether this scrub also adds strays (stored dots that the clock lacks) to the clock, because
-     * no peer will supply them.
+     * Whether this scrub also adds stored writes that the version vector lacks to that vector,
+     * because no peer has them.
      */
     private boolean adopts;
 
@@ -89,8 +88,8 @@ final class RowScrubber {
     }
 
     /**
-     * The delay of the first scrub. It is derived from a request id, and those start at a random
-     * value, so a node's rings scrub at different times.
+     * A random delay for the first scrub, so that a node's keyspaces scrub at different times. The
+     * randomness comes from the request ids, which start at a random value.
      */
     private long firstDelayNanos() {
         return PERIOD_NANOS - ctx.nextId() % (PERIOD_NANOS / 2);
@@ -118,8 +117,8 @@ final class RowScrubber {
     }
 
     /**
-     * Starts a scrub. A corrupt replica first resets its clock, unless it has no peers to mislead
-     * or to learn from.
+     * Starts a scrub. A corrupt replica first resets its version vector, so that peers do not
+     * mistake its lost rows for deletes. A replica without peers keeps the vector.
      */
     private void begin() {
         if (isCorrupt() && !ctx.peers().isEmpty()) ctx.merger.setClock(buffer.clock().reset());

@@ -52,7 +52,8 @@ final class Sets {
     }
 
     /**
-     * Whether an addition grows a set beyond its limits, which a merge may already have exceeded.
+     * Whether an addition grows a set beyond its limits. Merges can exceed the limits, and such a
+     * set still accepts the elements that it already has.
      */
     static boolean isOverfilled(Row before, Row after) {
         List<Sibling> elements = after.values();

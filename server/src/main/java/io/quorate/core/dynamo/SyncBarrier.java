@@ -15,9 +15,9 @@ final class SyncBarrier {
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that still lack some of the awaited writes. Those writes are fixed by the first
-     * call in which every report is steady: from a serving replica whose clock shows all that it
-     * stores.
+     * The replicas that still lack some of the awaited writes. The awaited writes are all those
+     * that were reported in the first call in which every replica was serving and had reported all
+     * that it stores.
      *
      * @param reports the latest report of every replica
      */

@@ -7,16 +7,16 @@ import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingMetadata;
 
 /**
- * Garbage-collects tombstones and the change list (the index from dots to keys), once all replicas
- * have the writes on disk or the list takes too much space. A replica that still lacks them needs a
- * full sync.
+ * Garbage-collects tombstones and the change list (the index from write ids to keys), once all
+ * replicas have the writes on disk or the list takes too much space. A replica that still lacks
+ * those writes then needs a full sync.
  */
 final class TombstonePruner {
 
     private final RingContext ctx;
     private final Timers.Timer sweepTimer;
 
-    /** The deletes that the latest sweep set out to drop. */
+    /** The write ids whose tombstones the latest sweep was started to remove. */
     private DotSet swept = DotSet.NONE;
 
     TombstonePruner(RingContext ctx) {

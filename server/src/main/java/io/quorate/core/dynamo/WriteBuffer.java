@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The write buffer: the state including edits that are not fsynced yet. Later writes build on it.
- * Only the {@linkplain #durable durable} state may be sent to other members.
+ * A replica's rows and metadata, including edits that are not fsynced yet, on which later writes
+ * build. Only the {@linkplain #durable durable} state may be sent to other members.
  */
 final class WriteBuffer {
 
@@ -53,7 +53,7 @@ final class WriteBuffer {
         this.memory = memory;
     }
 
-    /** The metadata of the stored rows. */
+    /** The metadata as it is on disk, without the buffered edits. */
     RingMetadata durable() {
         return durable;
     }
@@ -89,10 +89,7 @@ final class WriteBuffer {
         change(next, List.of(), 0);
     }
 
-    /**
-     * Buffers edits, to be persisted atomically with the new metadata. {@code bytes} is their rough
-     * size.
-     */
+    /** Buffers edits of about this size, to be persisted atomically with the new metadata. */
     void change(RingMetadata next, List<StoreEdit> edits, long bytes) {
         if (isLastOpen && batches.getLast().bytes + bytes > ctx.limits.pageBytes()) submitBatch();
         if (!isLastOpen) batches.add(new Batch());
@@ -123,9 +120,7 @@ final class WriteBuffer {
         memory.hold(unsyncedBytes);
     }
 
-    /**
-     * Removes all rows. Merges are blocked until that is durable, since the store still has them.
-     */
+    /** Removes all rows. Merges are refused until the removal is on disk. */
     void clear() {
         change(metadata().withoutRows(), List.of(new StoreEdit.DropAllRows()), 0);
         isClearing = true;

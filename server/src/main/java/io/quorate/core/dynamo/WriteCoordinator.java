@@ -31,9 +31,7 @@ import java.util.function.Consumer;
  */
 final class WriteCoordinator {
 
-    /**
-     * The memory charged for each waiting write beyond its message. It also bounds their number.
-     */
+    /** The memory charged for a write that waits for its session's earlier writes to arrive. */
     private static final int WAITING_BYTES = 8 << 10;
 
     /** A write waits for the local fsync for half its remaining timeout, within these bounds. */
@@ -56,7 +54,7 @@ final class WriteCoordinator {
     private final RowReplicator replicator;
     private final List<WaitingWrite> waiting = new ArrayList<>();
 
-    /** The writes that have a dot and are not sent yet, oldest first. */
+    /** The writes that wait for the local fsync before they are replicated, oldest first. */
     private final Queue<UnsyncedWrite> unsynced = new ArrayDeque<>();
 
     private long writes;
@@ -240,9 +238,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Adds a write's dot (id) to the session. Also adds all dots from this replica's earlier
-     * starts, so that the token holds one range instead of one per restart, unless that could hide
-     * a lost write.
+     * Adds a write's id to the session. If the session also has writes from this replica's earlier
+     * starts, it gets all ids of those starts, so that its token holds one range instead of one per
+     * restart. That is skipped if it could hide a lost write.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -28,16 +28,13 @@ import java.util.function.Consumer;
  */
 final class WriteForwarder {
 
-    /** For this long after a response, a replica is sent writes without a probe. */
+    /** A replica that responded this recently is sent a write without a liveness probe first. */
     private static final long TRUST_NANOS = 100_000_000;
 
-    /** The hedging delay: if the first replica has not responded by then, all are probed. */
+    /** The hedging delay: if the first replica has not answered a probe by then, all are probed. */
     private static final long HEDGE_NANOS = 20_000_000;
 
-    /**
-     * How long a counter's delete, which is repeated at every other replica, waits for each of
-     * them.
-     */
+    /** A counter's delete is repeated at every replica. This is the timeout of each repeat. */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 
     private final RingContext ctx;
@@ -75,9 +72,9 @@ final class WriteForwarder {
     }
 
     /**
-     * Repeats a counter's delete at each other replica, because only the owner of a share (one
-     * replica's subtotal) can subtract the increments that the delete has seen ({@link
-     * RecentIncrements}). The delete has already succeeded, so a failed or slow replica is skipped.
+     * Repeats a counter's delete at each other replica, because each replica must subtract the
+     * deleted increments from its own subtotal ({@link RecentIncrements}). The delete has already
+     * succeeded, so a failed or slow replica is skipped.
      */
     private void repeatAt(
             List<NodeId> others,
@@ -168,9 +165,7 @@ final class WriteForwarder {
             this.callContext = callContext;
         }
 
-        /**
-         * Whether the refusal is specific to that replica, so that another may accept the write.
-         */
+        /** Whether a replica refused the write for a local reason, so another may accept it. */
         boolean mayTryAnother(RingReply.Refused why) {
             return switch (why.reason()) {
                 case TOO_FEW_REPLICAS, OVERLOADED, NO_SPACE, SHUTTING_DOWN -> true;
@@ -205,9 +200,7 @@ final class WriteForwarder {
                     refusal.orElseGet(() -> RingRefusals.tooFew(0, callContext.quorum())));
         }
 
-        /**
-         * Finds a responsive replica with an empty read, using at most half of the remaining time.
-         */
+        /** Finds a live replica by sending an empty read. Takes at most half of the time left. */
         private void probe() {
             probeId = ctx.nextId();
             probing.put(probeId, this);
@@ -240,10 +233,7 @@ final class WriteForwarder {
             deadline.cancel();
         }
 
-        /**
-         * Sends the write, with 90% of the remaining timeout so that the response can return in
-         * time.
-         */
+        /** Forwards the write with 90% of the time left, so that the response returns in time. */
         void send(NodeId to) {
             long left = callContext.nanosLeft(ctx.timers);
             if (left == 0) {

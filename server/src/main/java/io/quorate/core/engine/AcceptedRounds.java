@@ -4,17 +4,17 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * Which journal entries are committed, and in which rounds the others were accepted. Paxos needs
- * this, because it accepts entries in any order and more than once.
+ * Which entries of the journal (write-ahead log) are committed, and in which ballot rounds the
+ * others were accepted. Paxos needs this, because it accepts entries in any order and more than
+ * once.
  *
- * @param learned the index of the last {@link JournalRecord.Learned}, or without one, of the last
- *     {@link JournalRecord.Committed}. Entries above a Learned record's index are always loaded,
- *     and never among the {@link SkippedEntries}
+ * @param learned the last commit index in the journal: Paxos' if there is one, else Raft's. Entries
+ *     above Paxos' commit index are always loaded at startup
  * @param rounds by index, the rounds of later entries that were {@link JournalRecord.Reaccepted}
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 
-    /** For a journal without Learned, Committed or Reaccepted records. */
+    /** For a journal that records no commit index, and no entry that was accepted again. */
     public static final AcceptedRounds NONE = new AcceptedRounds(0, Collections.emptySortedMap());
 
     /** The round in which an entry was last accepted. */

@@ -4,7 +4,7 @@ import io.quorate.core.NodeId;
 
 import java.util.List;
 
-/** An action that an engine asks its driver to carry out. Order must be preserved. */
+/** An action that a consensus engine asks the node to carry out. Order must be preserved. */
 public sealed interface Effect {
 
     /** Send this message now, without waiting for any write to be durable. */
@@ -42,7 +42,7 @@ public sealed interface Effect {
      */
     record LeadershipEnded() implements Effect {}
 
-    /** These requests' commands never reached the log. */
+    /** These proposals were refused. Their commands never reached the log. */
     record RefuseProposals(List<Long> requests, Refusal refusal) implements Effect {}
 
     /**
@@ -53,19 +53,13 @@ public sealed interface Effect {
      */
     record Reconfigured(long request, long index) implements Effect {}
 
-    /** Another node has taken over leadership, as this request asked. */
+    /** The leadership transfer with this request id has succeeded. */
     record Transferred(long request, NodeId leader) implements Effect {}
 
-    /**
-     * The engine did not carry out this request to change the membership or the leader, and never
-     * will.
-     */
+    /** A membership change or leadership transfer was refused, and will never take effect. */
     record RefuseRequest(long request, Refusal refusal) implements Effect {}
 
-    /**
-     * The reads with this ticket (request id) are linearizable on any state that has applied this
-     * index.
-     */
+    /** The reads with this id are linearizable once the state machine has applied this index. */
     record ServeRead(long ticket, long index) implements Effect {}
 
     /** The reads with this ticket (request id) cannot be served. */

@@ -3,7 +3,7 @@ package io.quorate.core.engine;
 import io.quorate.core.Machine;
 
 /**
- * A consensus engine. Its driver must keep seven rules:
+ * A consensus engine. The code that drives it in turns (event loop iterations) keeps seven rules:
  *
  * <ol>
  *   <li>it carries out effects in the order they come, and a persist before any effect that names
@@ -28,9 +28,10 @@ public interface Engine extends Machine<Input, Effect> {
     long COMMIT_RECORD_NANOS_MAX = 1_000_000_000L;
 
     /**
-     * When the engine needs its next {@link Input.Tick}, on the clock of its steps, if no other
-     * input comes. The driver asks after each turn. An early tick does no harm. A tick at this
-     * time, with the end of its turn, does the work that was due, so the next wake time is later.
+     * When the engine needs its next {@link Input.Tick} if no other input comes, on the clock that
+     * is passed to {@code step}. The node asks after each event loop iteration. An early tick does
+     * no harm. An iteration with a tick at this time does the work that was due, so the next wake
+     * time is later.
      *
      * <p>A leader wakes at least once a heartbeat. So a long time between two of its steps means
      * that the process was paused.
@@ -40,6 +41,6 @@ public interface Engine extends Machine<Input, Effect> {
     /** A live view of the engine, which reflects every later step. */
     EngineView view();
 
-    /** What the engine knows now, as a copy that any thread may read. Each call makes a new one. */
+    /** A new copy of the engine's current state, which any thread may read. */
     EngineStatus status();
 }

@@ -22,7 +22,6 @@ public enum EngineKind {
         };
     }
 
-    /** The engine with this name. */
     public static Optional<EngineKind> named(String word) {
         return Stream.of(values()).filter(kind -> kind.word().equals(word)).findAny();
     }

@@ -11,7 +11,6 @@ import java.util.Optional;
  */
 public interface EngineView {
 
-    /** The engine's role. */
     EngineStatus.Role role();
 
     /** The engine's current term or ballot round. */
@@ -20,7 +19,6 @@ public interface EngineView {
     /** The leader that the engine knows, which may be the engine's own node. */
     Optional<NodeId> leader();
 
-    /** The highest index that the engine knows to be committed. */
     long commitIndex();
 
     /** The index of the engine's last log entry, committed or not. */
@@ -29,7 +27,6 @@ public interface EngineView {
     /** The membership in force. The same object is returned until the members change. */
     Members members();
 
-    /** Whether the engine considers its own node the leader. */
     default boolean leads() {
         return role() == EngineStatus.Role.LEADER;
     }

@@ -5,8 +5,6 @@ import io.quorate.core.Bytes;
 /**
  * One entry of the replicated log.
  *
- * @param id the entry's index and term
- * @param kind what the payload contains
  * @param payload a command in the state machine's own encoding, or a membership; empty for a no-op
  */
 public record Entry(LogId id, Kind kind, Bytes payload) {
@@ -21,7 +19,7 @@ public record Entry(LogId id, Kind kind, Bytes payload) {
         MEMBERSHIP
     }
 
-    /** The bytes that an entry takes in a window or a buffer besides its payload. */
+    /** The size charged for each entry in limits on memory and messages, besides its payload. */
     public static final int OVERHEAD_BYTES = 32;
 
     public static Entry noOp(long term, long index) {
@@ -40,7 +38,7 @@ public record Entry(LogId id, Kind kind, Bytes payload) {
         return id.index();
     }
 
-    /** The bytes that the entry takes in windows and buffers. */
+    /** The entry's size as limits on memory and messages count it. */
     public int bytes() {
         return OVERHEAD_BYTES + payload.size();
     }

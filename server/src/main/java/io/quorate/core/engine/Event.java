@@ -20,24 +20,22 @@ public sealed interface Event {
         public static final String TIMED_OUT = "no leader was heard of";
     }
 
-    /** This node gave up leadership. */
     record SteppedDown(long round, String why) implements Event {}
 
     /** The membership in force on this node changed. Its entry may not be committed yet. */
     record MembersChanged(long index, Members members) implements Event {}
 
-    /** The leader began a leadership transfer. */
     record TransferBegan(long round, NodeId to) implements Event {}
 
     /** The leadership transfer did not complete in time, so the old leader continues to lead. */
     record TransferFailed(long round, NodeId to) implements Event {}
 
-    /** A member says that this node was removed; it will not ask for votes any more. */
+    /** A member has told this node that it was removed, so this node stops campaigning. */
     record Removed(NodeId by) implements Event {}
 
     /**
-     * This node's journal lost records. It enters a term in which it has promised nothing, and
-     * takes no part in elections until it is {@link Repaired}.
+     * This node's journal lost records to corruption. The node enters a term in which it has
+     * promised nothing, and takes no part in elections until it is {@link Repaired}.
      *
      * @param last the last entry that its log still has
      */
@@ -50,6 +48,5 @@ public sealed interface Event {
      */
     record Repaired(LogId last) implements Event {}
 
-    /** This node dropped a malformed message from a peer. */
     record MalformedMessage(NodeId from, String why) implements Event {}
 }

@@ -44,7 +44,7 @@ public final class FollowerReads {
         }
     }
 
-    /** Whether reads wait for {@link #request}. */
+    /** Whether reads are queued for which the leader has not been asked yet. */
     public boolean isRequestDue() {
         return !arrived.isEmpty();
     }
@@ -83,7 +83,6 @@ public final class FollowerReads {
         }
     }
 
-    /** Sets the alarm to the first deadline. */
     public void arm(Alarm alarm) {
         if (!pending.isEmpty()) alarm.at(pending.getFirst().deadlineNanos());
     }

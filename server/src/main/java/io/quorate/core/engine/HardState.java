@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param round the term or ballot round
  * @param node the node that received the vote or promise of that round
- * @param leasePromiseNanos the longest time for which the node may ever have promised to elect no
- *     leader
+ * @param leasePromiseNanos the longest leader lease that the node may have granted. After a restart
+ *     it votes for nobody for this long
  */
 public record HardState(long round, Optional<NodeId> node, long leasePromiseNanos) {
 

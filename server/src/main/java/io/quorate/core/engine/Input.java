@@ -16,28 +16,28 @@ public sealed interface Input {
     record Received(NodeId from, PeerMessage message) implements Input {}
 
     /**
-     * Callers want to add these commands to the log. The driver sends all commands of a turn
-     * together. The engine takes them in order; if it refuses one, it refuses all that follow.
+     * Commands to add to the log: all those of one event loop iteration. The engine takes them in
+     * order; if it refuses one, it refuses all that follow.
      */
     record Propose(List<Proposal> proposals) implements Input {}
 
     /**
-     * Callers want linearizable reads. All reads of a turn share one ticket.
+     * Asks for a read index for the linearizable reads of one event loop iteration.
      *
-     * @param ticket named in the response; never used twice
+     * @param ticket the request id, which the response repeats; never used twice
      */
     record Read(long ticket) implements Input {}
 
-    /** Everything persisted under this ticket and those before it is durable. */
+    /** The journal write with this ticket (sequence number) and all earlier ones are durable. */
     record Persisted(long ticket) implements Input {}
 
     /** The state machine has applied everything up to this index. */
     record Applied(long index) implements Input {}
 
     /**
-     * The driver has discarded the state machine. It applies nothing more until {@link
-     * SnapshotInstalled} reports a replacement. The engine then emits again the entries that the
-     * old one had not applied.
+     * The node has discarded its state machine, for example because it was corrupt. Nothing is
+     * applied until {@link SnapshotInstalled} reports a replacement. The engine then emits the
+     * entries after the snapshot again.
      */
     record StateDiscarded() implements Input {}
 
@@ -103,9 +103,8 @@ public sealed interface Input {
     record Resign() implements Input {}
 
     /**
-     * These nodes should not lead, until the next such input. A leader does not choose one of them
-     * to take over. If this node is among them, it does not campaign, even when asked to. It still
-     * votes.
+     * Sets the nodes that should not lead. A leader does not transfer leadership to them. If this
+     * node is among them, it does not campaign, even when asked to, but it still votes.
      */
     record Unhealthy(SortedSet<NodeId> nodes) implements Input {}
 
@@ -116,20 +115,17 @@ public sealed interface Input {
     record GroupCreated() implements Input {}
 
     /**
-     * Other members are waiting for the commit index, so a leader sends it in its next turn,
-     * without the usual delay of a few milliseconds.
+     * Makes a leader send its commit index at once, not after the usual few milliseconds, because
+     * other members are waiting for it.
      */
     record AnnounceCommit() implements Input {}
 
     /**
-     * Sets the slack: extra time after the election timeout before a peer's silence counts as a
-     * failure. It applies to running timers too, but not to leader leases.
+     * Sets extra time after the election timeout before a peer's silence counts as a failure. It
+     * applies to running timers too, but not to leader leases.
      */
     record TimeoutSlack(long nanos) implements Input {}
 
-    /**
-     * The turn (one event loop iteration) has no more inputs. The engine now emits the effects that
-     * it gathered.
-     */
+    /** The last input of an event loop iteration. The engine emits the effects that it gathered. */
     record TurnEnds() implements Input {}
 }

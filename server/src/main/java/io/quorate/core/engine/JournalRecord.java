@@ -2,18 +2,13 @@ package io.quorate.core.engine;
 
 import java.util.List;
 
-/**
- * A record that an engine writes to the journal (the write-ahead log), so that it survives a crash.
- */
+/** A record that an engine writes to the journal (the write-ahead log) to survive a crash. */
 public sealed interface JournalRecord {
 
     /** The hard state (term and vote, or promised ballot), which replaces the previous one. */
     record Promised(HardState hardState) implements JournalRecord {}
 
-    /**
-     * Entries, each of which replaces any earlier entry at its index. They need not be contiguous
-     * with the existing entries, nor with each other.
-     */
+    /** Log entries, each of which replaces any earlier entry at its index. There may be gaps. */
     record Written(List<Entry> entries) implements JournalRecord {}
 
     /**

@@ -15,7 +15,6 @@ public record LocalRead(long ticket, Consumer<Effect> effects) implements ReadRo
         else refuse(new Refusal.NotConfirmed());
     }
 
-    /** Fails the reads with a refusal. */
     public void refuse(Refusal why) {
         effects.accept(new Effect.RefuseRead(ticket, why));
     }

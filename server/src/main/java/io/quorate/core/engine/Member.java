@@ -29,7 +29,7 @@ public record Member(
         GONE
     }
 
-    /** The longest address, in characters: a host name has 253 at most. */
+    /** The longest address, in characters: room for a host name of 253 and a port. */
     public static final int ADDRESS_CHARACTERS_MAX = 300;
 
     /**
@@ -52,27 +52,25 @@ public record Member(
                 && text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     }
 
-    /** A member whose incarnation is not known yet, and whose suffrage is not changing. */
+    /** A member whose data directory id is not known yet, and whose role is not changing. */
     static Member withoutIncarnation(NodeId id, String address, Suffrage suffrage) {
         return new Member(id, address, OptionalLong.empty(), suffrage, suffrage);
     }
 
-    /** This member, with a change under way to another address or suffrage. */
+    /** This member at the start of a membership change that gives it this address and role. */
     Member towards(String newAddress, Suffrage newSuffrage) {
         return new Member(id, newAddress, incarnation, now, newSuffrage);
     }
 
-    /** This member at another address. */
     public Member withAddress(String newAddress) {
         return new Member(id, newAddress, incarnation, now, next);
     }
 
-    /** This member after the change has completed. */
+    /** This member after the membership change under way has completed. */
     Member settled() {
         return new Member(id, address, incarnation, next, next);
     }
 
-    /** This member, with the incarnation of its data directory. */
     Member withIncarnation(long newIncarnation) {
         return new Member(id, address, OptionalLong.of(newIncarnation), now, next);
     }

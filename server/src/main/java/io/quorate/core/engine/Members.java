@@ -59,7 +59,7 @@ public record Members(
 
     /**
      * The most removed ids that a membership remembers. Beyond this the oldest is dropped; that
-     * node is still rejected because of its incarnation (data directory id).
+     * node is still rejected because of its data directory id.
      */
     public static final int REMOVED_MAX = 1_024;
 
@@ -129,7 +129,7 @@ public record Members(
         return settled(noAddress, learning);
     }
 
-    /** The initial membership of a new group that is created on these members. */
+    /** The first membership of a new consensus group on the same nodes as this one. */
     public Members founders() {
         TargetMembership now = target();
         List<Member> first = settled(now.voters(), now.learners()).members;
@@ -145,12 +145,10 @@ public record Members(
                 Phase.SETTLED, left.members, left.removed, MAJORITY, switchovers + 1, nextEpoch);
     }
 
-    /** This membership with another epoch. */
     public Members inEpoch(long next) {
         return new Members(phase, members, removed, writeQuorum, switchovers, next);
     }
 
-    /** This membership with other members, in the same phase. */
     public Members with(List<Member> others) {
         return new Members(phase, others, removed, writeQuorum, switchovers, epoch);
     }
@@ -161,12 +159,10 @@ public record Members(
                 .isPresent();
     }
 
-    /** Whether the given node is the only voter. */
     public boolean isOnlyVoter(NodeId node) {
         return voters().size() == 1 && voters().contains(node);
     }
 
-    /** Whether there are no members. */
     public boolean isEmpty() {
         return members.isEmpty();
     }
@@ -175,7 +171,6 @@ public record Members(
         return phase == Phase.JOINT;
     }
 
-    /** Whether a change is under way. */
     public boolean isChanging() {
         return phase != Phase.SETTLED;
     }
@@ -206,7 +201,7 @@ public record Members(
         return ids(member -> member.next() == Suffrage.VOTER);
     }
 
-    /** The members that no quorum counts now. */
+    /** The members that count toward no quorum now. */
     public SortedSet<NodeId> learners() {
         return ids(it -> it.now() != Suffrage.VOTER && !(isJoint() && it.next() == Suffrage.VOTER));
     }
@@ -219,10 +214,7 @@ public record Members(
         return Collections.unmodifiableSortedSet(ids);
     }
 
-    /**
-     * The membership at the end of the current change, or the current one if no change is under
-     * way.
-     */
+    /** The membership that the change under way will reach; without a change, the current one. */
     public TargetMembership target() {
         var voters = new TreeMap<NodeId, String>();
         var learners = new TreeMap<NodeId, String>();
@@ -299,12 +291,12 @@ public record Members(
         return known;
     }
 
-    /** The entry of the log that makes this the membership. */
+    /** The log entry that contains this membership. */
     public Entry entry(long term, long index) {
         return new Entry(new LogId(term, index), Entry.Kind.MEMBERSHIP, MembersCodec.encode(this));
     }
 
-    /** What an entry of kind {@link Entry.Kind#MEMBERSHIP} carries. */
+    /** Decodes the payload of a log entry of kind {@link Entry.Kind#MEMBERSHIP}. */
     public static Members of(Entry entry) {
         return MembersCodec.decode(entry.payload());
     }

@@ -23,7 +23,7 @@ public sealed interface MembershipChange {
     /** These members leave; their ids never come back. */
     record Remove(SortedSet<NodeId> ids) implements MembershipChange {}
 
-    /** A new node replaces a member, with the same suffrage, and the old member leaves. */
+    /** A new node replaces a member in the same role, voter or learner. */
     record Replace(NodeId old, NodeId replacement, String address) implements MembershipChange {}
 
     /** These learners become voters as soon as they have caught up. */
@@ -42,16 +42,11 @@ public sealed interface MembershipChange {
      */
     record Switchover(SortedSet<NodeId> voters, long number) implements MembershipChange {}
 
-    /**
-     * The result of a requested change: the target membership, or the reason why the change is
-     * invalid.
-     */
+    /** A change's target membership, or the reason why the change is invalid. */
     sealed interface Result {
 
-        /** The target membership. */
         record Valid(TargetMembership target) implements Result {}
 
-        /** The change is invalid. */
         record Invalid(Refusal refusal) implements Result {}
     }
 
@@ -117,8 +112,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Making a voter a learner, even one that was being removed, counts as a switchover: other
-        // groups demote voters only when that counter grows.
+        // Making a voter a learner, even one that was being removed, counts as a site switchover:
+        // the node's other groups follow a demotion only when the count of switchovers grows.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

@@ -8,6 +8,6 @@ package io.quorate.core.engine;
  */
 public record OpenSlots(long accepted, long missing) {
 
-    /** No open slots, as is always the case under Raft. */
+    /** Both counts are 0. Raft always reports this, because its log has no gaps. */
     public static final OpenSlots NONE = new OpenSlots(0, 0);
 }

@@ -7,8 +7,8 @@ public interface PeerMessage {
     int bytes();
 
     /**
-     * Whether this message makes an earlier one unnecessary. Dropping that one keeps messages from
-     * piling up while they wait for a stalled disk.
+     * Whether this message makes an earlier one unnecessary. The earlier one is then dropped, so
+     * that messages do not pile up while they wait for a stalled disk.
      */
     default boolean replaces(PeerMessage earlier) {
         return false;

@@ -7,10 +7,10 @@ import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /**
- * The leader's side of ReadIndex: linearizable reads without log entries (Raft thesis 6.4). The
- * reads of a turn begin a round: the commit index is noted, and the leader's messages from then on
- * carry the round's number, which responses echo. A quorum of echoes proves that no later leader
- * had been elected when the reads came. A read never joins a round that began before it.
+ * The leader's side of ReadIndex: linearizable reads without log entries (Raft thesis 6.4). For
+ * each batch of reads the leader notes its commit index and begins a numbered round of heartbeats,
+ * whose responses echo the number. A quorum of echoes proves that no later leader had been elected
+ * when the reads arrived. A read never joins a round that began before it.
  *
  * <p>The engine decides when its commit index is complete, and what a quorum is.
  */
@@ -28,16 +28,16 @@ public final class ReadRounds {
         void respond(OptionalLong index);
     }
 
-    /** The leader's lease, which is extended when followers acknowledge a read round. */
+    /** The leader's lease, which is extended when followers acknowledge a round of heartbeats. */
     public interface Lease {
 
         /** Whether no other node can lead now. */
         boolean isHeld();
 
-        /** Whether a round without reads should begin, so that the lease does not expire. */
+        /** Whether to begin a heartbeat round now, although no read waits, to renew the lease. */
         boolean isRoundDue();
 
-        /** Records that a read round begins now. */
+        /** Records the start time of a heartbeat round, from which its lease will count. */
         void roundBegins(long round);
     }
 
@@ -61,7 +61,7 @@ public final class ReadRounds {
         this.roundsMax = roundsMax;
     }
 
-    /** The read round number that the leader's messages carry; 0 before the first round. */
+    /** The number of the latest heartbeat round, which the leader's messages carry; 0 if none. */
     public long lastRound() {
         return lastRound;
     }
@@ -83,7 +83,7 @@ public final class ReadRounds {
         arrived.add(reader);
     }
 
-    /** Whether reads wait for a round, and one more may begin. */
+    /** Whether reads wait for a heartbeat round, and the limit on rounds in flight allows one. */
     public boolean canBeginRound() {
         return !arrived.isEmpty() && rounds.size() < roundsMax;
     }
@@ -96,7 +96,8 @@ public final class ReadRounds {
     public void beginRound(long commitIndex) {
         if (arrived.isEmpty()) return;
         if (lease.isHeld()) {
-            // The lease held when this turn read the clock, which was after the reads arrived. So
+            // The lease held when the event loop read the clock, which was after the reads arrived.
+            // So
             // the response is linearizable even if this process pauses from here on.
             respond(arrived, OptionalLong.of(commitIndex));
         } else if (rounds.size() < roundsMax) {
@@ -108,7 +109,7 @@ public final class ReadRounds {
         arrived = new ArrayList<>();
     }
 
-    /** Begins a round without reads if the lease needs one. */
+    /** Begins a heartbeat round without reads if the leader's lease needs renewing. */
     public void renewLease() {
         if (lease.isRoundDue()) lease.roundBegins(++lastRound);
     }
@@ -126,8 +127,8 @@ public final class ReadRounds {
     }
 
     /**
-     * Fails all waiting reads, because the leader has stepped down. Round numbers are not reset: if
-     * the leader resumes its ballot, followers still echo the old ones.
+     * Fails all waiting reads, because the leader has stepped down. Round numbers are not reset: a
+     * Paxos leader may resume its ballot, and its followers then still echo the old numbers.
      */
     public void end() {
         for (Round round : rounds) respond(round.readers(), OptionalLong.empty());

@@ -43,7 +43,7 @@ public record RecoveredState(
                     Optional.empty(),
                     AcceptedRounds.NONE);
 
-    /** A copy with this membership as of the base (the last applied entry). */
+    /** A copy with this membership as of the last applied entry. */
     public RecoveredState withMembers(Members atBase) {
         return new RecoveredState(
                 hardState, base, atBase, skipped, tail, tailFollows, hole, acceptedRounds);

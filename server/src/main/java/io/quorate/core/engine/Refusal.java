@@ -10,7 +10,7 @@ public sealed interface Refusal {
     /** This node is not the leader. The leader is given if this node knows it. */
     record NotLeader(Optional<NodeId> leader) implements Refusal {}
 
-    /** Too much is in flight already. */
+    /** The engine has reached its limit on pending proposals or reads. */
     record Overloaded() implements Refusal {}
 
     /** An earlier membership change or transfer of leadership is still under way. */
@@ -47,14 +47,10 @@ public sealed interface Refusal {
         }
     }
 
-    /**
-     * Too few of the remaining voters are up, so the group could commit nothing after the change.
-     */
+    /** Too few of the remaining voters are up to commit anything after the membership change. */
     record WouldLoseQuorum() implements Refusal {}
 
-    /**
-     * The leadership transfer did not complete in time, so the current leader continues to lead.
-     */
+    /** The leadership transfer did not complete in time, or found no target. */
     record TransferFailed(Optional<NodeId> leader) implements Refusal {}
 
     /** The index for a read could not be confirmed, since leadership or the leader changed. */

@@ -53,9 +53,7 @@ public record TargetMembership(
         return learners.containsKey(id) ? Suffrage.LEARNER : Suffrage.GONE;
     }
 
-    /**
-     * Why a membership cannot change to this target; empty if it can. Ignores which members are up.
-     */
+    /** Why a membership cannot change to this target; empty if it can. Liveness is not checked. */
     public Optional<Refusal> whyNotFrom(Members members) {
         if (voters.isEmpty()) return invalid(Problem.NO_VOTER_LEFT, Optional.empty());
         var together = new TreeSet<>(members.ids());

@@ -22,7 +22,9 @@ import java.util.Optional;
  */
 final class Acceptor {
 
-    /** The votes. The {@link Learner} takes them out as it learns their slots. */
+    /**
+     * The accepted values that are not known to be chosen yet. The {@link Learner} removes them.
+     */
     final SlotWindow open = new SlotWindow();
 
     private final StableStorage storage;
@@ -81,12 +83,11 @@ final class Acceptor {
     }
 
     /**
-     * Votes for the values of consecutive slots, in the promised ballot.
+     * Accepts the values of consecutive slots in the promised ballot.
      *
-     * <p>A written value counts as accepted in the round that first proposed it, until a second
-     * record names the actual round. A value that is already stored is therefore never rewritten: a
-     * crash between the two records would lower the round of a vote that may have helped to choose
-     * it.
+     * <p>On disk, a value counts as accepted in the round that first proposed it, until a second
+     * record names the actual round. So a value that is already stored is never rewritten: a crash
+     * between the two records would lower the round of a vote that may have helped to choose it.
      */
     void accept(List<Entry> values) {
         long round = promised.round();
@@ -106,9 +107,9 @@ final class Acceptor {
     }
 
     /**
-     * Drops trailing votes of earlier ballots, in slots where the promised ballot's phase 1 found
-     * nothing. They cannot have helped to choose a value. In an idle group they would never be
-     * overwritten, and would keep the journal from being trimmed.
+     * Drops values that earlier ballots left at the end of the log, in slots where the current
+     * leader's phase 1 found nothing. They cannot have been chosen. In an idle group they would
+     * never be overwritten, and would keep the journal from being trimmed.
      */
     void dropStaleVotes(long opening) {
         long from = 0;

@@ -11,10 +11,7 @@ import io.quorate.core.paxos.synod.NoOpFiller;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Passes chosen values to the state machine to be applied, in order, once they are on this node's
- * disk.
- */
+/** Passes chosen values to the state machine in order, once they are on this node's disk. */
 final class ApplyQueue {
 
     /** The size limit of one apply batch. A single value may exceed it. */

@@ -44,7 +44,7 @@ final class CatchUpClient {
     private Optional<Source> source = Optional.empty();
     private Optional<Request> request = Optional.empty();
 
-    /** How long a chunk may take: twice as long as the last one. */
+    /** The timeout for a chunk of catch-up values: twice the time that the last chunk took. */
     private long waitNanos;
 
     CatchUpClient(Roles roles) {
@@ -54,18 +54,15 @@ final class CatchUpClient {
     }
 
     /**
-     * Handles a node's reported commit index. Starts catching up from that node only if there is no
-     * usable node to catch up from yet.
+     * Handles a peer's reported commit index. If the peer is ahead, it becomes the node to catch up
+     * from, unless another one already serves that purpose.
      */
     void learnedReported(NodeId node, long learned) {
         if (isSource(node) || (learned > learner.learned() && !hasSource()))
             source = Optional.of(new Source(node, learned, context.nowNanos()));
     }
 
-    /**
-     * If the closed connection is that of the node being caught up from, forgets that node and the
-     * pending request.
-     */
+    /** Stops catching up from a node whose connection has closed. */
     void connectionClosed(NodeId node) {
         if (!isSource(node)) return;
         source = Optional.empty();

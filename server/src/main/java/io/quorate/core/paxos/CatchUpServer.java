@@ -20,7 +20,7 @@ import java.util.TreeSet;
  */
 final class CatchUpServer {
 
-    /** How long to wait after a snapshot has failed, because one of the disks may be full. */
+    /** The pause before a failed snapshot transfer is retried, since a disk may be full. */
     private static final long SNAPSHOT_RETRY_NANOS = 1_000_000_000;
 
     /** A chunk's size is the in-flight byte limit per member divided by this. */

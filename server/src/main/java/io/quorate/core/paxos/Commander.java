@@ -32,7 +32,7 @@ final class Commander {
     private final Learner learner;
     private final ProgressTracker peers;
 
-    /** Values that have their slots, and are not proposed yet. */
+    /** Values that were assigned a slot, but are not proposed yet. */
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
 
     private final UnappliedBytes window = new UnappliedBytes();
@@ -61,7 +61,7 @@ final class Commander {
         return proposed;
     }
 
-    /** The membership that has a slot and is not chosen yet. */
+    /** The membership entry that is not chosen yet, if any. It blocks all later slots. */
     Optional<Configuration> stopSign() {
         return stopSign;
     }

@@ -30,7 +30,7 @@ final class CommitIndexRecorder {
         durable = learner.learned();
     }
 
-    /** Writes the first record, which also tells the journal that this log may have gaps. */
+    /** Persists the commit index at startup. That also marks the log as one that may have gaps. */
     void start() {
         record();
     }

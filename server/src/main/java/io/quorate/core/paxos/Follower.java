@@ -14,14 +14,11 @@ import java.util.Optional;
 
 /**
  * An acceptor's part in phase 2 of another node's ballot. It takes values in any order, learns from
- * the leader which are chosen, and acknowledges all messages of a turn at once.
+ * the leader which are chosen, and sends one acknowledgement per event loop iteration.
  */
 final class Follower {
 
-    /**
-     * A lagging node divides its limit on buffered values by this, because it may wait long for a
-     * snapshot.
-     */
+    /** A lagging node buffers only 1/16 of the usual bytes, as it may wait long for a snapshot. */
     private static final int LAGGING_DIVISOR = 16;
 
     final FollowerReads reads;
@@ -124,7 +121,10 @@ final class Follower {
             roles.repair().learnedThrough(new LogId(round, opening));
     }
 
-    /** Acknowledges the turn's messages. A read round is echoed without waiting for the disk. */
+    /**
+     * Acknowledges this iteration's Accepts once they are durable. A heartbeat round for reads is
+     * echoed at once, without waiting for the disk.
+     */
     void respond() {
         if (!isResponseDue) return;
         isResponseDue = false;

@@ -32,10 +32,7 @@ final class Inflight {
     private long sent;
     private long bytes;
 
-    /**
-     * The retransmission deadline of the oldest batch. Later batches that arrive do not postpone
-     * it.
-     */
+    /** When the oldest batch counts as lost. Acknowledgements of later ones do not extend this. */
     private long timeoutAtNanos;
 
     /** Set after a timeout: send one batch at a time until one arrives, as the link may be slow. */
@@ -88,7 +85,7 @@ final class Inflight {
         bytes = 0;
     }
 
-    /** Removes the acceptances of chosen slots. */
+    /** Forgets which of the chosen slots this acceptor has accepted, to free memory. */
     void removeChosen(long chosen) {
         accepted.removeThrough(chosen);
     }

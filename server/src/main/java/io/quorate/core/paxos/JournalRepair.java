@@ -49,10 +49,7 @@ final class JournalRepair {
         return hole.isPresent();
     }
 
-    /**
-     * Ends the repair, now that all slots up to the leader's opening no-op (its first own entry)
-     * are learned.
-     */
+    /** Ends the repair, now that this node has learned all slots up to the leader's first no-op. */
     void learnedThrough(LogId opening) {
         if (hole.isEmpty() || ticket != 0) return;
         reached = opening;

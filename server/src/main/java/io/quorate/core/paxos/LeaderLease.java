@@ -10,7 +10,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Accepted;
  */
 final class LeaderLease implements ReadRounds.Lease {
 
-    /** How many read rounds are remembered. Responses to older ones do not extend the lease. */
+    /** How many heartbeat rounds' start times are kept. Older rounds cannot extend the lease. */
     private static final int ROUNDS_MAX = 64;
 
     private final PaxosContext context;

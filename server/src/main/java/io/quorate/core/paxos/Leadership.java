@@ -33,7 +33,7 @@ final class Leadership {
     /** A leader steps down if its disk stalls for this many election timeouts. */
     private static final int DISK_TIMEOUTS = 2;
 
-    /** How many timeouts a ballot may last if it only completes a membership change. */
+    /** How many election timeouts a ballot may last if it only completes a membership change. */
     private static final int FINISHING_TIMEOUTS = 16;
 
     /** The most read rounds in flight. Later reads wait and share the next round. */
@@ -51,8 +51,8 @@ final class Leadership {
     private final long finishByNanos;
 
     /**
-     * The last slot whose command may have been reported to its caller as having an unknown
-     * outcome.
+     * The last slot that may hold a value from before this node began or resumed leading. Reads and
+     * membership changes wait until that slot is chosen.
      */
     private long lastInDoubt;
 
@@ -72,7 +72,7 @@ final class Leadership {
         lastInDoubt = opening;
     }
 
-    /** Whether the ballot takes commands. */
+    /** Whether the ballot accepts commands, instead of only completing a membership change. */
     boolean isOpen() {
         return opening > 0;
     }
@@ -88,8 +88,8 @@ final class Leadership {
     }
 
     /**
-     * Whether this leader's own removal has been assigned a slot. The leader would not learn
-     * whether later slots are chosen.
+     * Whether this leader's own removal has a slot. It then takes no more commands, because it
+     * would not learn whether they are chosen.
      */
     boolean isLeaving() {
         return !commander.stopSign().orElse(learner.configuration()).allowsLeader(context.self);
@@ -157,7 +157,7 @@ final class Leadership {
         return Optional.empty();
     }
 
-    /** Proposes what may be proposed, and sends each peer what is due. */
+    /** Proposes the queued values, serves reads, and sends each peer its values or a heartbeat. */
     void replicate() {
         commander.propose(isOpen() && learner.learned() < opening ? opening : Long.MAX_VALUE);
         if (hasBegun()) serveReads();
@@ -184,8 +184,8 @@ final class Leadership {
     }
 
     /**
-     * Whether enough peers echoed a round to prove that no higher ballot had passed phase 1 when it
-     * began.
+     * Whether enough peers have echoed this heartbeat round to prove that no higher ballot had
+     * passed phase 1 when the round began.
      */
     private boolean isEchoed(long readRound) {
         return peers.blockElections(peer -> peer.confirmedRound() >= readRound);

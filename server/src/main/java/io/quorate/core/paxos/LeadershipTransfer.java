@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class LeadershipTransfer {
 
-    /** A transfer waits a timeout divided by this for pending commands to be applied. */
+    /** A transfer waits at most a quarter of an election timeout for commands to be applied. */
     private static final int APPLY_WAIT_DIVISOR = 4;
 
     private enum Stage {
@@ -127,7 +127,7 @@ final class LeadershipTransfer {
         return transferee.orElseThrow().learned() < learnedAtBegin;
     }
 
-    /** Whether the given node was told to begin a ballot, and still has time for it. */
+    /** Whether this node was sent TakeOver, and the transfer has not timed out yet. */
     boolean sentTakeOverTo(NodeId node) {
         return stage == Stage.TOLD && transferee().equals(Optional.of(node));
     }

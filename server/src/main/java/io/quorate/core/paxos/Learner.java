@@ -77,7 +77,7 @@ final class Learner {
         noticeNanos = context.nowNanos();
     }
 
-    /** The last learned slot, and the highest round that first proposed a learned value. */
+    /** The commit index, with the highest ballot round that first proposed any chosen value. */
     LogId last() {
         return new LogId(highestOrigin, learned);
     }
@@ -89,7 +89,7 @@ final class Learner {
         return written;
     }
 
-    /** Up to this slot, the journal may hold other values than the chosen ones. */
+    /** The end of the last installed snapshot. Up to there, the journal's values may be stale. */
     long superseded() {
         return superseded;
     }
@@ -163,7 +163,7 @@ final class Learner {
         storage.record(new JournalRecord.Superseded(base));
     }
 
-    /** No member will ask for the slots up to this one again. */
+    /** The slot up to which every member has durably learned, so the journal may be trimmed. */
     long durableOnAll() {
         return durableOnAll;
     }
@@ -174,10 +174,7 @@ final class Learner {
         context.emit(new Effect.Released(durableOnAll));
     }
 
-    /**
-     * Evicts values from memory that nobody needs any more, or that exceed the cache. The journal
-     * still has them.
-     */
+    /** Evicts chosen values that nobody needs, or that exceed the cache. The journal has them. */
     void trim(long delivered) {
         long last = written();
         chosen.removeThrough(Math.min(last, Math.min(delivered, durableOnAll)));

@@ -31,7 +31,7 @@ final class MessageValidator {
 
     private MessageValidator() {}
 
-    /** Whether a node that has promised a round may act on a message. */
+    /** Whether a message's rounds, slots and values are plausible, given the promised round. */
     static boolean isValid(PaxosMessage message, long promised) {
         long roundMax = promised + ROUND_JUMP_MAX;
         return switch (message) {

@@ -37,9 +37,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
         public static final Bounds DEFAULTS =
                 new Bounds(512, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
 
-        /**
-         * The limit on each of an acceptor's backlogs: unchosen, unwritten and unapplied values.
-         */
+        /** The limit on an acceptor's unchosen values, and on its unapplied ones, in bytes. */
         long backlogBytesMax() {
             return 2 * windowBytesMax;
         }

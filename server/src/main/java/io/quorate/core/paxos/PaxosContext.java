@@ -20,10 +20,10 @@ final class PaxosContext {
     final PaxosConfig.Bounds bounds;
     final LogMemory memory;
 
-    /** The nodes that should not lead, as the driver says. */
+    /** The nodes that are reported as unhealthy, and so should not lead. */
     SortedSet<NodeId> unhealthy = new TreeSet<>();
 
-    /** See {@link io.quorate.core.engine.Input.TimeoutSlack}. */
+    /** Extra time after the election timeout before a peer's silence counts as a failure. */
     long slackNanos;
 
     private List<Effect> effects = new ArrayList<>();
@@ -49,12 +49,12 @@ final class PaxosContext {
         return nowNanos - nanos >= 0;
     }
 
-    /** Whether a time is less than a timeout ago. */
+    /** Whether less than the failure timeout has passed since this time. */
     boolean isRecent(long nanos) {
         return !isDue(nanos + failureTimeoutNanos());
     }
 
-    /** How long a silence lasts before it counts as a failure. */
+    /** How long a peer or the disk may be silent before that counts as a failure. */
     long failureTimeoutNanos() {
         return config.timeoutNanos() + slackNanos;
     }

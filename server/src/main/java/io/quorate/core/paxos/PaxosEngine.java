@@ -35,8 +35,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A node of Multi-Paxos, which is proposer, acceptor and learner at once. This class passes each
- * input to the part that owns the state. At the end of a turn the parts act on all of its inputs
- * together, with one write to the disk.
+ * input to the part that owns the state. At the end of an event loop iteration the parts act on all
+ * of its inputs together, with one write to the disk.
  */
 public final class PaxosEngine implements Engine {
 

@@ -11,7 +11,7 @@ import io.quorate.core.vote.Quorums;
 import java.util.Collections;
 import java.util.Optional;
 
-/** A node's state, in terms that fit every engine. */
+/** A Paxos node's role, round and indexes, in the form that Raft and Paxos share. */
 final class PaxosView implements EngineView {
 
     private final Roles roles;

@@ -18,10 +18,10 @@ import java.util.random.RandomGenerator;
  */
 final class PreVoteCampaign {
 
-    /** The first backoff is the timeout halved this many times. Each failure doubles it. */
+    /** The first backoff is the election timeout halved this many times. Failures double it. */
     private static final int HALVINGS = 2;
 
-    /** The range of the wait after the leader's connection has closed. */
+    /** The range of the random delay before a campaign when the leader's connection has closed. */
     private static final long SOON_NANOS_MIN = 5_000_000;
 
     private static final long SOON_NANOS_MAX = 50_000_000;
@@ -42,8 +42,8 @@ final class PreVoteCampaign {
     private long deadlineNanos;
 
     /**
-     * The length of the current wait. The slack (extra time before silence counts as a failure) is
-     * scaled in proportion to it; 0 if no slack applies.
+     * The length of the current election wait. The extra timeout for a slow cluster ({@code
+     * Input.TimeoutSlack}) is scaled in proportion; 0 if none is added.
      */
     private long waitNanos;
 
@@ -87,7 +87,7 @@ final class PreVoteCampaign {
                 context.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
     }
 
-    /** Gives a ballot that began or progressed a full timeout, since it waits for disks. */
+    /** Restarts the election timer in full while phase 1 progresses, as it waits for fsyncs. */
     void awaitBallot() {
         willing.clear();
         waitAtLeast(context.config.timeoutNanos());
@@ -133,10 +133,7 @@ final class PreVoteCampaign {
         promises.put(from, reply.promised());
     }
 
-    /**
-     * This node, and the voters that granted its pre-vote and have promised no round above the
-     * given one.
-     */
+    /** This node, and the voters that granted its pre-vote and have promised no higher round. */
     Set<NodeId> willingIn(long round) {
         var voters = new TreeSet<>(willing.keySet());
         voters.removeIf(voter -> promises.getOrDefault(voter, round) > round);
@@ -144,8 +141,8 @@ final class PreVoteCampaign {
     }
 
     /**
-     * Whether a quorum is willing. As in phase 1, a voter that has learned more than this node
-     * counts only once this node has caught up.
+     * Whether a quorum has granted the pre-vote. As in phase 1, a voter with a higher commit index
+     * counts only once this node has caught up with it.
      */
     boolean isWon() {
         if (!isPolling()) return false;

@@ -55,7 +55,7 @@ final class Progress {
         return !context.isDue(heardAtNanos + context.config.timeoutNanos());
     }
 
-    /** Whether the member responded within the timeout plus slack; used before stepping down. */
+    /** Whether the member has responded recently enough to count toward check-quorum. */
     boolean mayBeActive() {
         return context.isRecent(heardAtNanos);
     }
@@ -77,7 +77,7 @@ final class Progress {
         return hasReachedGoal && !lags();
     }
 
-    /** Whether the member is known to lag by over a timeout. False for all at a new leader. */
+    /** Whether the member is known to be more than an election timeout behind the commit index. */
     boolean lags() {
         return wasLate || !context.isRecent(goalSetNanos);
     }
@@ -115,7 +115,7 @@ final class Progress {
         sentRound = message.readRound();
     }
 
-    /** Whether to send a heartbeat now. A new read round or membership triggers one at once. */
+    /** Whether a heartbeat is due: by time, or at once for waiting reads or a new membership. */
     boolean isHeartbeatDue(Learner learner, long readRound) {
         return sentRound < readRound
                 || sentLearned < learner.configuration().slot()

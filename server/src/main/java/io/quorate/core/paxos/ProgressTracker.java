@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The progress of each node that a leader replicates to: the other members, and removed ones until
- * they know it.
+ * The progress of each node that a leader replicates to: the other members, and removed members
+ * until they have learned of their removal.
  */
 final class ProgressTracker {
 

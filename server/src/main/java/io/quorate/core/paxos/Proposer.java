@@ -58,7 +58,7 @@ final class Proposer {
         transfer = new LeadershipTransfer(roles);
     }
 
-    /** The ballot in which this node takes commands. */
+    /** This node's leadership, if it leads and accepts commands. */
     Optional<Leadership> leading() {
         return leadership.filter(Leadership::isOpen);
     }
@@ -93,7 +93,10 @@ final class Proposer {
         suspended = resumable.map(ballot -> new Suspended(ballot, roles.learner().learned()));
     }
 
-    /** Resumes the suspended ballot if the poll that has just failed shows that it still works. */
+    /**
+     * Resumes the ballot of this node's last leadership, if the failed pre-vote has found a write
+     * quorum that still honours it.
+     */
     private boolean tryResume() {
         // Do not resume if values were learned meanwhile: they may differ from this ballot's.
         suspended = suspended.filter(it -> it.learned() == roles.learner().learned());
@@ -260,7 +263,7 @@ final class Proposer {
         beginBallot(takeOver.round());
     }
 
-    /** A removed node must not propose, because that would disturb the others. */
+    /** Stops this node from campaigning, because a member says that it was removed. */
     void markRemoved(NodeId by) {
         if (isRemoved || roles.learner().members().find(by).isEmpty()) return;
         isRemoved = true;

@@ -78,14 +78,14 @@ final class Reconfiguration {
         return keepsQuorum ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
-    /** Whether a quorum for phase 1 is up. New nodes count as up, because nothing else is known. */
+    /** Whether a quorum for phase 1 is up. Nodes that are not added yet are assumed to be. */
     private boolean couldElect(Members members) {
         var up = new TreeSet<>(members.ids());
         up.removeAll(peers.where(peer -> !peer.isRecentlyActive()));
         return Quorums.of(members).isQuorum(Purpose.ELECT, up);
     }
 
-    /** Whether a write quorum is not lagging. Writes that need a lagging member would stall. */
+    /** Whether a write quorum is caught up. Writes that need a lagging member would stall. */
     private boolean couldWrite(Members members) {
         return Quorums.of(members).isQuorum(Purpose.COMMIT, peers.selfAnd(peer -> !peer.lags()));
     }
@@ -100,7 +100,7 @@ final class Reconfiguration {
         response = Optional.empty();
     }
 
-    /** Responds to the caller whose step is chosen. */
+    /** Responds to a membership change request once its log entry is chosen. */
     void respondIfChosen() {
         if (response.isEmpty() || commander.stopSign().isPresent()) return;
         if (changesWriteQuorum && (learner.configuration().isSwitched() || !isLastStepDurable()))

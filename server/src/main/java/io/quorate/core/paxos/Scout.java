@@ -46,10 +46,10 @@ final class Scout {
     /** The promises that form the quorum. Once it is complete, later ones are ignored. */
     private final TreeMap<NodeId, PromiseAssembler> quorum = new TreeMap<>();
 
-    /** What the proposer must propose, for the slots after the learned ones. */
+    /** The values found in phase 1 that must be proposed again, in order of their slots. */
     private final ArrayDeque<Entry> bound = new ArrayDeque<>();
 
-    /** The last response with values that this node lacks. */
+    /** The values last fetched from another acceptor, which this node must propose again. */
     private List<Entry> fetched = List.of();
 
     /**

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gathers the records of a turn into one write, and holds back the messages that rely on them. A
- * crash may keep any prefix of the records that were not durable yet.
+ * Gathers the journal records of an event loop iteration into one write, and holds back the
+ * messages that rely on them. A crash may keep any prefix of the records that were not durable yet.
  */
 final class StableStorage {
 
@@ -32,10 +32,7 @@ final class StableStorage {
         this.context = context;
     }
 
-    /**
-     * Adds a record to the write of this turn (event loop iteration), and returns that write's
-     * ticket (sequence number).
-     */
+    /** Adds a record to the next journal write, and returns that write's sequence number. */
     long record(JournalRecord record) {
         records.add(record);
         return ticket();

@@ -20,23 +20,21 @@ final class CommitIndexRecorder {
 
     private long recorded;
 
-    /**
-     * From this time on, the next write includes the record. Empty if commitIndex has not changed.
-     */
+    /** From this time on, the next journal write includes commitIndex. Empty if it is unchanged. */
     private OptionalLong dueNanos = OptionalLong.empty();
 
     CommitIndexRecorder(long recorded) {
         this.recorded = recorded;
     }
 
-    /** Whether the record needs a write of its own now. Called at the end of every turn. */
+    /** Whether commitIndex has waited so long to be persisted that it needs a write of its own. */
     boolean isOverdue(long nowNanos, long commitIndex) {
         if (commitIndex == recorded) return false;
         if (dueNanos.isEmpty()) dueNanos = OptionalLong.of(nowNanos + PERIOD_NANOS);
         return nowNanos - overdueNanos() >= 0;
     }
 
-    /** Adds the record to a write, after the entries that it covers. */
+    /** Appends commitIndex to a journal write if it is due, after the entries that it covers. */
     void addIfDue(long nowNanos, long commitIndex, List<JournalRecord> records) {
         if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) return;
         records.add(new JournalRecord.Committed(commitIndex));

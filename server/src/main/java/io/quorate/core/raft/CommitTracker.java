@@ -97,9 +97,9 @@ final class CommitTracker {
     }
 
     /**
-     * The state machine takes no entries until it is replaced. The log goes on without it. This
-     * server still counts in every quorum, because the entries that it acknowledges are on its
-     * disk.
+     * Stops applying until a snapshot replaces the discarded state machine. The log still grows,
+     * and this server still counts in every quorum, because the entries that it acknowledges are on
+     * its disk.
      */
     void stateDiscarded() {
         isStateDiscarded = true;
@@ -139,8 +139,8 @@ final class CommitTracker {
     }
 
     /**
-     * Applies entries that are committed and durable here, and releases those that all members
-     * hold.
+     * Applies the entries that are committed and durable here. Lets the journal discard those that
+     * all members hold.
      */
     void turnEnds() {
         long end = Math.min(state.commitIndex(), state.log.durableIndex());
@@ -163,7 +163,7 @@ final class CommitTracker {
         }
     }
 
-    /** Releases the memory that other groups need, and updates this group's shares. */
+    /** Evicts cached entries to fit the memory budget that this node's groups share. */
     private void shareMemory() {
         if (mayFetch()) fetchedBytes = 0;
         BudgetShare cached = state.memory.cached();
@@ -174,7 +174,7 @@ final class CommitTracker {
         state.memory.unapplied().hold(state.log.unappliedBytes() + fetchedBytes);
     }
 
-    /** Wakes at once to read the next chunk from the journal if the last one is applied. */
+    /** Requests an immediate wake-up if the next entries to apply can be read from the journal. */
     void arm(Alarm alarm) {
         boolean hasMore = applyingIndex < Math.min(state.commitIndex(), state.log.durableIndex());
         if (hasMore && !isStateDiscarded && mayFetch()) alarm.atOnce();
@@ -195,9 +195,9 @@ final class CommitTracker {
     }
 
     /**
-     * The read of the journal has completed.
+     * Applies entries that were read back from the journal.
      *
-     * @return whether the entries were for the state machine
+     * @return false if they were read for another purpose
      */
     boolean fetched(long ticket, List<Entry> entries) {
         if (ticket != fetchTicket) return false;

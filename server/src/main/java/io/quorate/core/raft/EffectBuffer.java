@@ -40,20 +40,20 @@ final class EffectBuffer {
         effects.add(new Effect.Send(to, message));
     }
 
-    /** The ticket of the next read of the journal. */
+    /** A new id for a request to read entries back from the journal. */
     long nextFetch() {
         return ++lastFetch;
     }
 
-    /** Sends a message once everything written up to the end of this turn is durable. */
+    /** Sends a message once all writes of this event loop iteration and before are durable. */
     void sendOnceDurable(NodeId to, RaftMessage message) {
         deferred.add(new DeferredSend(to, message));
     }
 
     /**
-     * Emits the turn's writes as one persist, and then the messages that depend on it.
+     * Emits the records as one journal write, and then the messages that wait for it.
      *
-     * @return the ticket that covers everything written so far
+     * @return the ticket (sequence number) that covers everything written so far
      */
     long flush(long nowNanos, List<JournalRecord> records) {
         if (!records.isEmpty()) {
@@ -74,7 +74,7 @@ final class EffectBuffer {
         return lastTicket;
     }
 
-    /** Records that everything up to this ticket is durable. */
+    /** Records that the journal writes up to this ticket (sequence number) are durable. */
     void persisted(long ticket) {
         InvariantViolation.require(
                 ticket >= persistedTicket && ticket <= lastTicket,

@@ -27,16 +27,15 @@ import java.util.random.RandomGenerator;
  */
 final class Election {
 
-    /** After this many attempts, the wait between them has grown to the full election timeout. */
+    /** This many first attempts of an election use shorter timeouts, to end split votes soon. */
     private static final int ATTEMPTS_SHORTER = 2;
 
     /**
-     * How many election timeouts a resigned leader waits before it campaigns. The others need one
-     * timeout to give up on it, and up to two between attempts.
+     * How many election timeouts a resigned leader waits before it campaigns, so that another node
+     * wins. The others need one timeout to notice, and up to two between attempts.
      */
     private static final int RESIGNED_TIMEOUTS = 4;
 
-    /** Why a vote is refused. */
     enum Denial {
         TERM_HAS_PASSED,
         LEADER_IS_LIVE,
@@ -51,8 +50,8 @@ final class Election {
     private long deadlineNanos;
 
     /**
-     * How much of the slack (extra time before silence counts as a failure) is added to the
-     * election deadline, in quarters.
+     * The share, in quarters, of the extra timeout for a slow cluster ({@code Input.TimeoutSlack})
+     * that is added to the election deadline.
      */
     private int slackQuarters;
 
@@ -71,8 +70,8 @@ final class Election {
     }
 
     /**
-     * Starts the election timer. The time of the last lease promise is not stored, so the server
-     * acts as if it had just made one.
+     * Starts the election timer. The server may have granted a leader lease just before it
+     * restarted, so it acts as if it had just heard from a leader.
      */
     void start() {
         leaderHeardAtNanos = state.nowNanos();
@@ -92,7 +91,6 @@ final class Election {
         deadlineNanos = state.nowNanos() + RESIGNED_TIMEOUTS * state.config.electionTimeoutNanos();
     }
 
-    /** This node has heard from the leader of its term. */
     void heardFromLeader() {
         isLeaderLive = true;
         leaderHeardAtNanos = state.nowNanos();
@@ -102,8 +100,8 @@ final class Election {
     }
 
     /**
-     * Stops waiting for a leader, so this node votes again and campaigns soon, unless a lease
-     * promise still binds it.
+     * Stops waiting for the leader, so this node votes again and campaigns soon, unless it has
+     * granted a leader lease that still holds.
      */
     void campaignSoon(String reason) {
         slackQuarters = 0;
@@ -145,9 +143,8 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. A node whose disk stalls never does. A learner does only if a
-     * candidate still counts it as a voter, and cannot get its vote because the learner's log is
-     * newer.
+     * Whether it is time to campaign. A node whose disk is stalled never campaigns. A learner does
+     * only if its newer log blocks a candidate that still counts it as a voter.
      */
     boolean isDue() {
         return !state.isLeader()
@@ -297,8 +294,8 @@ final class Election {
     }
 
     /**
-     * Whether a request for a vote counts. While a leader is live, only the request of its chosen
-     * successor does.
+     * Whether a RequestVote is considered at all. While a leader is live, only that of a leadership
+     * transfer's target is.
      */
     boolean isAdmitted(RequestVote request) {
         return request.isTransfer() || !isSticky();
@@ -345,7 +342,7 @@ final class Election {
     }
 
     /**
-     * A write is durable, so a candidate's vote for itself may now count.
+     * Counts a candidate's vote for itself, once that vote is on disk.
      *
      * @return whether this node is elected
      */

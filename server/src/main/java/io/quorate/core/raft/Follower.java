@@ -11,22 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The follower's side of AppendEntries (Figure 2, section 5.3). It combines the responses of a turn
- * into one, which leaves when everything that it claims is durable.
+ * The follower's side of AppendEntries (Figure 2, section 5.3). It sends one response for all
+ * messages of an event loop iteration, once the acknowledged entries are durable.
  */
 final class Follower {
 
-    /** The response to the leader at the end of the turn. */
+    /** The response that the leader gets at the end of this event loop iteration. */
     private record Acknowledgement(NodeId leader, long term, long matchIndex, long round) {}
 
     private final RaftState state;
     private final CommitTracker commitTracker;
     private Optional<Acknowledgement> waiting = Optional.empty();
 
-    /**
-     * The term and the read round (ReadIndex confirmation) of the last response, so that each round
-     * is acknowledged once.
-     */
+    /** The term and the ReadIndex round of the last response, so that no round is echoed twice. */
     private long ackedTerm;
 
     private long ackedRound;
@@ -36,10 +33,7 @@ final class Follower {
         this.commitTracker = commitTracker;
     }
 
-    /**
-     * Finds messages that no leader sends: with entries out of order, or from a later term than the
-     * leader's.
-     */
+    /** Why no correct leader would send this message, as with entries out of order; else empty. */
     static Optional<String> whyMalformed(AppendEntries message) {
         LogId prev = message.prevLog();
         if (prev.index() < 0 || prev.term() < 0 || prev.term() > message.term()) {
@@ -163,9 +157,9 @@ final class Follower {
     }
 
     /**
-     * Responds to the turn's messages once the acknowledged entries are durable. A read round only
-     * confirms leadership, so it does not wait for the disk: it gets an earlier response with the
-     * index that is already durable.
+     * Responds to this iteration's messages once the acknowledged entries are durable. A ReadIndex
+     * round only confirms leadership and need not wait for the disk, so it gets an extra response
+     * at once, with the index that is already durable.
      */
     void turnEnds() {
         if (waiting.isEmpty()) return;

@@ -44,7 +44,7 @@ final class Inflight {
         bytes += messageBytes;
     }
 
-    /** The messages that end at or before this index have arrived. */
+    /** Removes the messages that the follower has acknowledged: those up to this index. */
     void freeThrough(long matchIndex) {
         while (count > 0 && lastIndexes[head] <= matchIndex) {
             bytes -= sizes[head];

@@ -6,9 +6,9 @@ import java.util.Optional;
 
 /**
  * The repair of a server whose journal lost records to corruption. The server may have voted in any
- * term up to that of the hole, and may have acknowledged entries that it has lost. So it enters the
- * next term, in which it has promised nothing. It neither votes nor leads until its log has an
- * entry of such a term.
+ * term up to a known one (that of the "hole"), and may have acknowledged entries that it has lost.
+ * So it enters the next term, in which it has promised nothing. It neither votes nor leads until
+ * its log has an entry of such a term.
  *
  * <p>That is enough. A leader of a term after the hole was elected without this server. By Leader
  * Completeness, which holds among the other servers, it has every entry that was or will be
@@ -30,13 +30,13 @@ final class JournalRepair {
         return hole.isPresent();
     }
 
-    /** The first term in which the server surely has promised nothing. */
+    /** The first term in which a server with lost journal records cannot have voted. */
     static long firstTerm(Optional<JournalHole> hole) {
         return hole.isPresent() ? hole.get().round() + 1 : 0;
     }
 
     /**
-     * Ends the repair if the durable log has an entry of a term after the hole.
+     * Ends the repair once the durable log has an entry of a later term than any lost record.
      *
      * @return whether the repair has just ended
      */

@@ -15,10 +15,7 @@ import io.quorate.core.vote.Quorums.Purpose;
  */
 final class LeaderLease implements ReadRounds.Lease {
 
-    /**
-     * How many read rounds' start times are kept. Responses to older rounds do not extend the
-     * lease.
-     */
+    /** How many heartbeat rounds' start times are kept. Older rounds cannot extend the lease. */
     private static final int ROUNDS_MAX = 64;
 
     private final RaftState state;
@@ -54,7 +51,7 @@ final class LeaderLease implements ReadRounds.Lease {
         return (int) (round % ROUNDS_MAX);
     }
 
-    /** A follower has acknowledged a round, and promised to elect nobody for this time. */
+    /** Extends the lease: a follower has promised, in this round, not to vote for this long. */
     void promised(Progress follower, long round, long promiseNanos) {
         if (promiseNanos <= 0 || round <= 0 || round > lastRound) return;
         if (lastRound - round >= ROUNDS_MAX) return;

@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class LeadershipTransfer {
 
-    /** A transfer waits an election timeout divided by this for entries to be applied. */
+    /** A transfer waits at most a quarter of an election timeout for entries to be applied. */
     private static final int APPLY_WAIT_DIVISOR = 4;
 
     private record ActiveTransfer(
@@ -115,7 +115,7 @@ final class LeadershipTransfer {
         return transfereeOrder.compare(other.peer, best.peer) < 0;
     }
 
-    /** The target of the transfer under way. Proposals have to wait for it to lead. */
+    /** The target of the transfer under way. Proposals are refused until the transfer ends. */
     Optional<NodeId> transferee() {
         return active.map(ActiveTransfer::to);
     }
@@ -163,7 +163,7 @@ final class LeadershipTransfer {
         state.effects.add(new Effect.RefuseRequest(request, refusal));
     }
 
-    /** Sends TimeoutNow, once the target has the whole log and callers have their responses. */
+    /** Sends TimeoutNow once the target has the whole log, and pending writes are answered. */
     void sendTimeoutNowWhenDue() {
         if (active.isEmpty() || active.get().isTimeoutNowSent()) return;
         ActiveTransfer now = active.get();

@@ -1,9 +1,9 @@
 package io.quorate.core.raft;
 
 /**
- * The promise behind leader leases: the longest time for which this server may have promised to
- * elect nobody. It is made durable beside term and vote before the first such promise. So after a
- * restart the server keeps its promises, whatever its settings are now. This costs one write for
+ * A follower's side of leader leases: the longest time for which this server may have promised to
+ * elect nobody. That duration is persisted with term and vote before the first such promise, so the
+ * server keeps its promises after a restart, even with other settings. This costs one write for
  * each new setting, and none for each promise.
  */
 final class LeasePromise {
@@ -25,12 +25,12 @@ final class LeasePromise {
         startedAtNanos = nowNanos;
     }
 
-    /** Whether the configured promise is longer than the persisted one. */
+    /** Whether the configured lease duration is longer than the persisted one. */
     boolean isLonger() {
         return ownNanos > earlierNanos;
     }
 
-    /** Whether a promise from before this start may still hold. */
+    /** Whether a leader lease that was granted before this process started may still hold. */
     boolean binds(long nowNanos) {
         return nowNanos - startedAtNanos < earlierNanos;
     }
@@ -39,7 +39,7 @@ final class LeasePromise {
         return startedAtNanos + earlierNanos;
     }
 
-    /** The promise duration to persist, which the server must wait out after a restart. */
+    /** The lease duration to persist. After a restart the server does not vote for this long. */
     long longestNanos(long nowNanos) {
         return binds(nowNanos) ? Math.max(earlierNanos, ownNanos) : ownNanos;
     }

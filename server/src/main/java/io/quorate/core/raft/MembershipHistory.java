@@ -41,7 +41,7 @@ final class MembershipHistory {
         known.addFirst(new Known(index, there, Quorums.of(there)));
     }
 
-    /** An entry was appended. If it has a membership, that counts from now on. */
+    /** Adds the membership of a newly appended entry. It takes effect at once. */
     void append(Entry entry) {
         InvariantViolation.require(
                 entry.index() > index(), "%s does not follow %d", entry.id(), index());
@@ -60,10 +60,7 @@ final class MembershipHistory {
         return known.size() < before;
     }
 
-    /**
-     * Committed entries cannot be truncated, so memberships before the last committed one are not
-     * needed any more.
-     */
+    /** Forgets the memberships before the last committed one, which no truncation can restore. */
     void commit(long index) {
         while (known.size() > 1) {
             Known first = known.removeFirst();

@@ -25,7 +25,7 @@ final class MessageValidator {
 
     private MessageValidator() {}
 
-    /** Why a server must ignore what a peer has sent; empty if it need not. */
+    /** Why a peer's message is invalid and must be ignored; empty if it is valid. */
     static Optional<String> whyMalformed(RaftState state, NodeId from, PeerMessage message) {
         if (!(message instanceof RaftMessage raft)) return Optional.of("not a message of Raft");
         if (from.equals(state.self)) return Optional.of("from this node itself");

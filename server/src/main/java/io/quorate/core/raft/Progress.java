@@ -40,7 +40,7 @@ final class Progress {
      */
     private int messageBytes = SLOW_START_BYTES;
 
-    /** When the retransmission timer of the messages in flight was last restarted. */
+    /** When the timer for detecting lost AppendEntries was last restarted. */
     private long waitingSinceNanos;
 
     private LogId lastSentEntry = LogId.NONE;
@@ -52,13 +52,13 @@ final class Progress {
     private long sentAtNanos;
     private long sentCommit;
 
-    /** The part of the sent commitIndex that the follower can verify against its own log. */
+    /** The highest commit index that the follower can have adopted: it needs the entries too. */
     private long provenCommit;
 
     private long sentRound;
     private long ackedRound;
 
-    /** The follower elects nobody until this time on this server's clock. */
+    /** Until this time, on the leader's clock, the follower has promised not to vote (a lease). */
     private long promisedUntilNanos;
 
     /** The last entry read from the journal for this follower: the next message's prevLog. */
@@ -104,7 +104,7 @@ final class Progress {
         return sentRound;
     }
 
-    /** Whether the follower holds entries up to an index without knowing them committed. */
+    /** Whether the follower has entries up to this index that it does not know to be committed. */
     boolean missesCommit(long index) {
         return provenCommit < Math.min(index, matchIndex());
     }
@@ -166,14 +166,14 @@ final class Progress {
         if (mode == Mode.REPLICATE) nextIndex = last.index() + 1;
     }
 
-    /** Restarts the timeout, and returns the last entry in flight. */
+    /** Starts a check for lost messages, and returns the last entry in flight to ask about. */
     LogId beginLossCheck(long nowNanos) {
         waitingSinceNanos = nowNanos;
         isCheckingLoss = true;
         return lastSentEntry;
     }
 
-    /** Whether a rejection answers the loss check of the messages that are in flight now. */
+    /** Whether a rejection shows that the entries in flight to the follower were lost. */
     boolean failsLossCheck(long rejectedIndex) {
         return isCheckingLoss && !inflight.isEmpty() && rejectedIndex == lastSentEntry.index();
     }
@@ -220,19 +220,13 @@ final class Progress {
         fetchTicket = NO_TICKET;
     }
 
-    /**
-     * Continues after a snapshot: the follower's state machine has applied everything up to an
-     * entry of this log.
-     */
+    /** Resumes replication after the follower has installed a snapshot that ends at this entry. */
     void continueAfterSnapshot(LogId base) {
         probeFrom(base.index() + 1);
         fetchedLast = base;
     }
 
-    /**
-     * Continues after a failed snapshot. Whether the follower still needs one is checked again, but
-     * not at once.
-     */
+    /** Resumes after a failed snapshot. No new one is started before the given time. */
     void checkSnapshotAgain(long notBeforeNanos) {
         probeFrom(nextIndex);
         fetchNotBeforeNanos = notBeforeNanos;

@@ -10,10 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Appends commands to the leader's log, as long as the proposed and not yet applied ones are within
- * their limit.
- */
+/** Appends commands to the leader's log, within the limits on entries that are not applied yet. */
 final class ProposalAppender {
 
     private final RaftState state;

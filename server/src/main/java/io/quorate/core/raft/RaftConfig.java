@@ -50,7 +50,7 @@ public record RaftConfig(
      * @param applyingBytesMax bytes that the state machine has got and not applied; beyond it, a
      *     follower takes no more entries, and so slows its leader down
      * @param cacheBytesMax bytes of applied entries that are kept in memory for followers
-     * @param readsWaitingMax reads of one turn or of peers that wait for an index
+     * @param readsWaitingMax read requests, local or from peers, that wait for a read index
      * @param readRoundsMax rounds of read confirmation under way; later reads wait for the next
      */
     public record Bounds(

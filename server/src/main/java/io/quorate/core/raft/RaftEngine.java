@@ -37,8 +37,9 @@ import java.util.random.RandomGenerator;
  * extended version, and Ongaro's thesis). This class passes each input to the part that owns the
  * state, applies the term rule, and changes roles. The parts do the rest.
  *
- * <p>The engine gathers the effects of all inputs of a turn. At the end of the turn it emits
- * writes, messages with entries, promises and applies, in the order that durability requires.
+ * <p>The engine gathers the effects of all inputs of an event loop iteration. At its end, the
+ * engine emits writes, messages with entries, promises and applies, in the order that durability
+ * requires.
  */
 public final class RaftEngine implements Engine {
 
@@ -174,10 +175,7 @@ public final class RaftEngine implements Engine {
         state.become(Role.FOLLOWER, Optional.empty());
     }
 
-    /**
-     * Steps down if the leader hears from no quorum or its disk stalls, because the others would
-     * elect a better one.
-     */
+    /** Steps down if no quorum responds, the disk stalls, or this leader is no longer a voter. */
     private void checkLeadership() {
         long diskTimeout = DISK_TIMEOUTS * state.failureTimeoutNanos();
         if (!replication.isQuorumActive()) {
@@ -259,10 +257,7 @@ public final class RaftEngine implements Engine {
         }
     }
 
-    /**
-     * Ignores a removed server's message. If the message asks for something, the response says that
-     * the server was removed.
-     */
+    /** Ignores a removed server's message, but answers a request with the news of the removal. */
     private void respondToRemoved(NodeId from, PeerMessage message) {
         boolean isRequest =
                 message instanceof PreVote

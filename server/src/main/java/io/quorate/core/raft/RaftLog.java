@@ -23,7 +23,6 @@ import java.util.Optional;
  */
 final class RaftLog {
 
-    /** A range of the log. */
     record Slice(long from, long to, int bytes, List<Entry> entries) {}
 
     private record PendingWrite(long ticket, long lastIndex) {}
@@ -34,10 +33,7 @@ final class RaftLog {
     private LogId base;
     private LogId last;
 
-    /**
-     * The entries that are neither applied nor in memory. The last of them is the base, the entry
-     * just before those in memory.
-     */
+    /** The entries that are not applied yet, but only on disk. They precede those in memory. */
     private final UnloadedEntries unloaded;
 
     private long durableIndex;
@@ -51,7 +47,7 @@ final class RaftLog {
     /** Where the log on disk has to be truncated before the next write; 0 if nowhere. */
     private long truncateFrom;
 
-    /** The entry after which the log on disk has to begin anew before the next write, if any. */
+    /** If present, the next write first resets the log on disk to begin after this entry. */
     private Optional<LogId> diskBase = Optional.empty();
 
     private final ArrayDeque<PendingWrite> pendingWrites = new ArrayDeque<>();
@@ -89,7 +85,7 @@ final class RaftLog {
         return base.index() + 1;
     }
 
-    /** The highest index up to which this node's disk has this log. */
+    /** The highest index up to which the entries are fsynced. */
     long durableIndex() {
         return durableIndex;
     }
@@ -279,15 +275,12 @@ final class RaftLog {
         unsubmittedFrom = last.index() + 1;
     }
 
-    /**
-     * Records the ticket (write sequence number) of the changes that {@code takeUnsubmitted} last
-     * passed to the disk.
-     */
+    /** Records the ticket (sequence number) of the journal write with the latest log changes. */
     void submittedUnder(long ticket) {
         pendingWrites.add(new PendingWrite(ticket, last.index()));
     }
 
-    /** Records that everything up to this ticket is durable. */
+    /** Records that the journal writes up to this ticket (sequence number) are durable. */
     void persisted(long ticket) {
         while (!pendingWrites.isEmpty() && pendingWrites.peekFirst().ticket() <= ticket) {
             durableIndex = Math.max(durableIndex, pendingWrites.removeFirst().lastIndex());
@@ -318,10 +311,7 @@ final class RaftLog {
             dropFirst();
     }
 
-    /**
-     * The entries from one index to another, both included. The list is shared and must not be
-     * changed.
-     */
+    /** The entries between two indexes, both included. The list is shared: do not change it. */
     Slice slice(long from, long to) {
         if (lastSlice != null && lastSlice.from() == from && lastSlice.to() == to) return lastSlice;
         return cut(from, to);

@@ -20,10 +20,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The state of a server (Figure 2). currentTerm, votedFor and the log survive a crash. The role and
- * the known leader do not, and commitIndex only as of its last {@link CommitIndexRecorder}. The
- * methods make small steps that keep the rules of each variable. Other classes decide which step to
- * take.
+ * The state of a server (Figure 2). currentTerm, votedFor and the log survive a crash, and so does
+ * a recent commitIndex. The role and the known leader do not. The methods enforce each variable's
+ * invariants; other classes decide when to call them.
  */
 final class RaftState {
 
@@ -37,17 +36,16 @@ final class RaftState {
     final CommitIndexRecorder commitRecorder;
     final EffectBuffer effects = new EffectBuffer();
 
-    /** The servers that should not lead, as the driver says. */
+    /** The servers that are reported as unhealthy, and so should not lead. */
     SortedSet<NodeId> unhealthy = new TreeSet<>();
 
-    /** See {@link io.quorate.core.engine.Input.TimeoutSlack}. */
+    /** Extra time after the election timeout before a peer's silence counts as a failure. */
     long slackNanos;
 
     /**
      * Whether this learner has refused its vote to a candidate with an older log. The candidate
-     * needs that vote because its log has a joint membership, never committed, in which this node
-     * is a voter. Only a leader can remove that entry, and this node may be the only one that the
-     * voters can elect.
+     * needs that vote, because its log has an uncommitted joint membership in which this node is a
+     * voter. Only a leader can remove that entry, so this learner may campaign to end the deadlock.
      */
     boolean blocksElection;
 
@@ -60,16 +58,13 @@ final class RaftState {
     private Role role = Role.FOLLOWER;
     private Optional<NodeId> leader = Optional.empty();
 
-    /**
-     * The leader that was seen in this term. It is remembered when {@link #leader} is not known any
-     * more.
-     */
+    /** The leader seen in this term, kept even after it is lost, to detect a second leader. */
     private Optional<NodeId> leaderOfTerm = Optional.empty();
 
     private long commitIndex;
     private long committedAtNanos;
 
-    /** The commit index that followers are waiting for, which is sent without delay. */
+    /** Followers wait for commits up to this index, so those are announced without delay. */
     long announcedIndex;
 
     RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
@@ -151,7 +146,7 @@ final class RaftState {
         return role == Role.LEADER;
     }
 
-    /** The sets of nodes that decide, by the last membership in the log. */
+    /** The quorum rules of the last membership in the log. */
     Quorums membership() {
         return memberships.quorums();
     }
@@ -304,7 +299,7 @@ final class RaftState {
         return committedAtNanos;
     }
 
-    /** Ends the repair of a server that lost records, once its log reaches far enough. */
+    /** Ends the repair of a corrupt journal, once the leader has replaced the lost entries. */
     void finishRepair() {
         if (!repair.tryComplete()) return;
         isJustRepaired = true;
@@ -312,9 +307,7 @@ final class RaftState {
         effects.note(new Event.RoleChanged(publicRole(), currentTerm));
     }
 
-    /**
-     * Passes the turn's writes to the disk under one ticket, with the messages that depend on them.
-     */
+    /** Emits this iteration's changes as one journal write, then the messages that wait for it. */
     void flush() {
         boolean isOverdue = commitRecorder.isOverdue(nowNanos, commitIndex);
         if (!isHardStateChanged && !isJustRepaired && !log.hasUnsubmitted() && !isOverdue) {
@@ -337,7 +330,7 @@ final class RaftState {
         isHardStateChanged = false;
     }
 
-    /** How long a silence lasts before it counts as a failure. */
+    /** How long a peer or the disk may be silent before that counts as a failure. */
     long failureTimeoutNanos() {
         return config.electionTimeoutNanos() + slackNanos;
     }

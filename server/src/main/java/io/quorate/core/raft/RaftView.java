@@ -9,7 +9,7 @@ import io.quorate.core.engine.OpenSlots;
 import java.util.Collections;
 import java.util.Optional;
 
-/** A server's state in terms that fit every engine. */
+/** A Raft server's role, term and indexes, in the form that Raft and Paxos share. */
 record RaftView(RaftState state) implements EngineView {
 
     @Override

@@ -61,7 +61,7 @@ final class Reads {
         forwarded.receive(from, reply.context(), index);
     }
 
-    /** A follower asks its leader once for all reads of the turn. */
+    /** Sends the leader one ReadIndex request for all reads of this event loop iteration. */
     void forward() {
         if (!forwarded.isRequestDue()) return;
         NodeId leader = state.leader().orElseThrow();
@@ -86,7 +86,7 @@ final class Reads {
         termStartIndex = noOpIndex;
     }
 
-    /** The latest read round, whose number every AppendEntries carries. */
+    /** The number of the latest ReadIndex heartbeat round, which every AppendEntries carries. */
     long lastRound() {
         return rounds.lastRound();
     }
@@ -116,7 +116,7 @@ final class Reads {
         forwarded.tick(state.nowNanos());
     }
 
-    /** Sets the alarm for read timeouts, and wakes at once if a delayed round can begin. */
+    /** Sets the alarm for read timeouts, or to now if waiting reads can start a heartbeat round. */
     void arm(Alarm alarm) {
         forwarded.arm(alarm);
         if (rounds.canBeginRound() && state.commitIndex() >= termStartIndex) alarm.atOnce();

@@ -34,15 +34,12 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A requested change that waits for the commit of an entry that only records incarnations (data
-     * directory ids). Such an entry is no reason to refuse the change.
+     * A requested membership change that waits for the previous membership entry to commit. It is
+     * not refused, because that entry only records the members' data directory ids.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
-    /**
-     * The index of this leader's last entry that recorded incarnations (data directory ids); 0 if
-     * none.
-     */
+    /** The index of this leader's last entry that only recorded data directory ids; 0 if none. */
     private long recordIndex;
 
     private long termStartIndex;
@@ -63,7 +60,7 @@ final class Reconfiguration {
         catchUp.begin();
     }
 
-    /** The leadership has ended. Callers without a response do not know the outcome. */
+    /** Drops pending changes when leadership ends. Their callers get an unknown outcome. */
     void end() {
         pending = Optional.empty();
         deferred = Optional.empty();
@@ -76,8 +73,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Begins a change or refuses it. If an entry that records incarnations (data directory ids) is
-     * not committed yet, the change waits for it.
+     * Begins a membership change or refuses it. The change first waits for any uncommitted entry
+     * that only records data directory ids.
      */
     void propose(long request, TargetMembership target) {
         if (isRecording() && deferred.isEmpty())
@@ -120,10 +117,7 @@ final class Reconfiguration {
         return state.commitIndex() >= termStartIndex;
     }
 
-    /**
-     * Whether a majority of the target's voters is up. New ones count as up, because nothing else
-     * is known.
-     */
+    /** Whether a majority of the target's voters is up. Nodes not added yet are assumed to be. */
     private boolean keepsQuorum(TargetMembership target) {
         int up = 0;
         for (NodeId voter : target.voters().keySet()) {

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Sends the log to removed members until they know that their removal is committed. So they learn
- * that they must not campaign. They count in no quorum. If one does not respond, this stops after a
- * while.
+ * The removed members that still get the log, until they know that their removal is committed and
+ * that they must not campaign. They count in no quorum. One that does not respond is dropped after
+ * a while.
  */
 final class RemovedFollowers {
 

@@ -29,10 +29,7 @@ import java.util.function.Predicate;
  */
 final class Replication {
 
-    /**
-     * How long to wait after a follower's snapshot has failed, because one of the disks may be
-     * full.
-     */
+    /** The pause before a failed snapshot transfer is retried, since a disk may be full. */
     private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RaftState state;
@@ -75,7 +72,6 @@ final class Replication {
         state.memory.inflight().release();
     }
 
-    /** The progress of a member. */
     Optional<Progress> find(NodeId member) {
         return Optional.ofNullable(followers.get(member));
     }
@@ -112,17 +108,13 @@ final class Replication {
         return state.membership().isQuorum(purpose, nodes);
     }
 
-    /**
-     * Whether the followers could commit entries that this node does not hold, if all of them were
-     * up.
-     */
+    /** Whether the followers alone, without this leader, would be a quorum if all were up. */
     boolean canDecideWithoutSelf() {
         return isQuorum(Purpose.COMMIT, false, follower -> true);
     }
 
     /**
-     * Whether a quorum responded within the election timeout and its slack (check-quorum, thesis
-     * 6.2).
+     * Whether a quorum has responded recently enough to keep leading (check-quorum, thesis 6.2).
      */
     boolean isQuorumActive() {
         long timeout = state.failureTimeoutNanos();
@@ -326,9 +318,7 @@ final class Replication {
         }
         for (Progress removed : removedFollowers.ongoing()) {
             if (!removed.isFetchingUnder(ticket)) continue;
-            // A removed member gets no snapshot. If it asks for votes, the response tells it that
-            // it
-            // was removed.
+            // A removed member gets no snapshot. It learns of its removal if it asks for votes.
             removed.fetchEnded();
             if (entries.isEmpty()) removedFollowers.end(removed.peer);
             else sendFetched(removed, entries, round, heldByAll);

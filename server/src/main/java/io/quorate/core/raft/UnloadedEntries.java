@@ -14,7 +14,6 @@ final class UnloadedEntries {
     /** The last index of each term, by term. */
     private final TreeMap<Long, Long> lastIndexes = new TreeMap<>();
 
-    /** The entry before this part. */
     private LogId before;
 
     UnloadedEntries(LogId before) {
@@ -25,17 +24,17 @@ final class UnloadedEntries {
         return lastIndexes.isEmpty();
     }
 
-    /** The entry before this part, whose term is known too. */
+    /** The last entry before those that are only on disk. Its term is known too. */
     LogId before() {
         return before;
     }
 
-    /** Adds the next entry of the log, which leaves the memory. */
+    /** Adds the next entry of the log, which is being evicted from memory. */
     void add(LogId id) {
         lastIndexes.put(id.term(), id.index());
     }
 
-    /** The term of an entry of this part, or of the one before it. */
+    /** The term of an entry that is only on disk, or of the entry just before those. */
     long termAt(long index) {
         if (index == before.index()) return before.term();
         for (var last : lastIndexes.entrySet()) {
@@ -44,13 +43,13 @@ final class UnloadedEntries {
         throw new IllegalArgumentException(index + " is behind what was unloaded");
     }
 
-    /** Drops the entries up to this one. If this part is empty, it will begin after it. */
+    /** Drops the entries up to this one. Entries that are added later must follow it. */
     void beginAfter(LogId id) {
         before = id;
         lastIndexes.values().removeIf(last -> last <= id.index());
     }
 
-    /** Drops the entries after this one, which is in this part or right before it. */
+    /** Drops the entries after this one, as when the log is truncated. */
     void endWith(LogId id) {
         lastIndexes.tailMap(id.term(), false).clear();
         if (id.index() > before.index()) lastIndexes.put(id.term(), id.index());

@@ -10,10 +10,10 @@ final class MemberState {
     MemberUpdate update;
     MemberLiveness liveness = MemberLiveness.UNKNOWN;
 
-    /** How to reach the member: by its connection, unless it acknowledges UDP datagrams. */
+    /** How to reach the member: over the peer connection, until it acks a UDP datagram. */
     SwimTransport transport = SwimTransport.LINK;
 
-    /** How many probes of this member were skipped in a row. */
+    /** How many probes in a row were skipped because the member had sent other messages. */
     int probesSkipped;
 
     MemberState(NodeId id, long addedNanos) {

@@ -37,7 +37,7 @@ final class MessageSender {
         return true;
     }
 
-    /** Begins a probe. It always tries a datagram, to learn whether datagrams pass. */
+    /** Sends a ping. It always tries UDP too, to learn whether the network passes datagrams. */
     Probe ping(MemberState target) {
         var probe = new Probe(own.member(), target.id, ++probes);
         send(target.id, Kind.PING, probe, SwimTransport.DATAGRAM);
@@ -46,7 +46,7 @@ final class MessageSender {
         return probe;
     }
 
-    /** Sends to a member over the transport that works. */
+    /** Sends a message over UDP if that is known to work, else over the peer connection. */
     void send(NodeId to, Kind kind, Probe probe) {
         probeOrder.find(to).ifPresent(peer -> send(to, kind, probe, peer.transport));
     }

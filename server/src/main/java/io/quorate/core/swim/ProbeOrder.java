@@ -47,7 +47,7 @@ final class ProbeOrder {
         return byId.values();
     }
 
-    /** How many members there are, with this one. */
+    /** How many members there are, including this one. */
     int members() {
         return order.size() + 1;
     }

@@ -18,7 +18,7 @@ final class Prober {
 
     private static final int INDIRECT_PROBERS_MAX = 3;
 
-    /** The most probes of a member skipped in a row. The next checks that UDP still works. */
+    /** The most probes of a healthy member to skip in a row, before one checks that UDP works. */
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
@@ -64,7 +64,7 @@ final class Prober {
         endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos));
     }
 
-    /** Whether to probe a member. If all is healthy, its heartbeats suffice as proof of life. */
+    /** Whether to probe a member. While nothing is suspect, its other messages prove it alive. */
     private boolean needsProbe(MemberState target, List<NodeId> activePeers) {
         boolean isWell =
                 target.liveness == MemberLiveness.ALIVE

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One member's failure detector. {@link Prober} finds those that do not respond, {@link Suspicions}
- * gives them time to refute that, and {@link MessageSender} sends. This class dispatches, and
- * acknowledges the probes of others.
+ * One member's failure detector. {@link Prober} finds the members that do not respond, and {@link
+ * Suspicions} gives them time to refute the suspicion. This class dispatches the inputs, and acks
+ * or relays the probes of others.
  */
 public final class Swim implements Machine<SwimInput, SwimEffect> {
 
@@ -128,7 +128,6 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         if (accusing.kind() != Kind.PING) probeOrder.find(accusing.from()).ifPresent(sender::ping);
     }
 
-    /** What this member knows now. */
     public SwimStatus status() {
         var liveness = new TreeMap<NodeId, MemberLiveness>();
         var byDatagram = new ArrayList<NodeId>();

@@ -8,7 +8,7 @@ public sealed interface SwimEffect {
     /** Send a message, or drop it if that transport is closed. */
     record Send(SwimMessage message, SwimTransport transport) implements SwimEffect {}
 
-    /** A member's liveness has changed. It starts as UNKNOWN, and ends so on removal. */
+    /** A member's liveness has changed. It is UNKNOWN at first, and again after its removal. */
     record LivenessChanged(NodeId member, MemberLiveness before, MemberLiveness now)
             implements SwimEffect {}
 }

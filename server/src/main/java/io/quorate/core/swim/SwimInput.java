@@ -7,13 +7,12 @@ import java.util.List;
 /** An input to {@link Swim}. */
 public sealed interface SwimInput {
 
-    /** Sets the other members. */
+    /** Sets the members to monitor, which do not include this one. */
     record Peers(List<NodeId> peers) implements SwimInput {}
 
     /** The link to a member has opened, so the member may have come back. */
     record Linked(NodeId peer) implements SwimInput {}
 
-    /** A message has arrived. */
     record Received(SwimMessage message, SwimTransport transport) implements SwimInput {}
 
     /**

@@ -12,7 +12,9 @@ import java.util.List;
 public record SwimMessage(
         NodeId from, NodeId to, Kind kind, Probe probe, List<MemberUpdate> updates) {
 
-    /** The most bytes of updates in a message, so that it fits a datagram with any ids. */
+    /**
+     * The most bytes of gossip in a message, so that it fits a datagram even with long node ids.
+     */
     static final int UPDATES_BYTES_MAX = 900;
 
     /** The message types. Their ordinals are part of the wire format. */

@@ -6,10 +6,10 @@ import io.quorate.core.causal.DotSet;
  * A summary of a member's durable state, which it sends to a peer for anti-entropy.
  *
  * @param condition the sender's condition. A leaving replica with incomplete data reports JOINING
- * @param unlisted the writes in its clock that only a full sync can transfer
- * @param isSettled whether its clock shows every write that it stores, and it has no hints
- * @param reportedByReceiver the writes that the receiver has reported since the receiver last
- *     joined
+ * @param seen the sender's version vector
+ * @param unlisted the seen writes that the sender can transfer only by a full sync
+ * @param isSettled whether {@code seen} has every write that the sender stores, and it has no hints
+ * @param reportedByReceiver the writes that the receiver has reported since it last joined
  */
 public record ClockReport(
         ReplicaCondition condition,
@@ -19,7 +19,7 @@ public record ClockReport(
         boolean isSettled,
         DotSet reportedByReceiver) {
 
-    /** Whether the sender is a serving replica whose clock shows all that it stores. */
+    /** Whether the sender serves, stores no hints, and has reported every write that it stores. */
     public boolean isSteady() {
         return condition == ReplicaCondition.SERVING && isSettled;
     }

@@ -6,20 +6,19 @@ import io.quorate.core.causal.Ring;
 import java.util.List;
 
 /**
- * An update about the cluster. A node sends these to a ring at its start, and after each change.
+ * News of the cluster, which a node passes to a quorum keyspace at startup and after each change.
  */
 public sealed interface ClusterUpdate {
 
-    /** The ring as the node's directory has it. Ignored if the machine knows a newer one. */
+    /** The replica set in the keyspace directory. Ignored if a newer version is known. */
     record RingChanged(Ring ring) implements ClusterUpdate {}
 
-    /** The limits of the keyspace. */
     record QuotaChanged(Quota quota) implements ClusterUpdate {}
 
     /** The cluster's voters. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}
 
-    /** The cluster version. Sent only once it is above the version that introduced rings. */
+    /** The cluster's feature version. Sent only if it is above the first with quorum keyspaces. */
     record VersionChanged(int clusterVersion) implements ClusterUpdate {}
 
     /**

@@ -12,10 +12,7 @@ import io.quorate.core.causal.Row;
  */
 public record Hint(Id id, Bytes key, Row row, long storedMillis) {
 
-    /**
-     * Identifies a hint: the seat (replica slot) of the replica that it is for, and the write that
-     * this replica missed.
-     */
+    /** Identifies a hint by the slot of the replica that it is for, and the missed write's id. */
     public record Id(int seat, Dot dot) {
 
         public Id {

@@ -17,7 +17,7 @@ public sealed interface Mutation {
 
     record Remove(Bytes element) implements Mutation {}
 
-    /** Deletes the values that have certainly expired. Only replicas issue it, never clients. */
+    /** Deletes the values whose time to live has passed. Only replicas issue it, never clients. */
     record Expire() implements Mutation {}
 
     /** A put that never expires, or a delete if there is no value. */

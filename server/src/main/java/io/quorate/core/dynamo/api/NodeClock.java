@@ -8,15 +8,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The node clock: a replica's version vector over all writes of its ring, as sets of dots (write
- * ids).
+ * A replica's version vector over all writes of its keyspace, as sets of dots (write ids).
  *
- * @param seen the dots whose effect is in its rows
- * @param listed the seen dots whose keys are still in the change list (the index from dots to keys)
- * @param closed the seen dots that no replica had, and that count as never issued. Only the newest
- *     ranges are kept
- * @param pruned the seen dots for which no repair data is kept for other replicas
- * @param strays covers the dot of every stored sibling that is not in {@code seen}
+ * @param seen the writes whose effect is in the replica's rows
+ * @param listed the seen writes that are still in the change list, the index from ids to keys
+ * @param closed ids that no replica had, and that were marked as seen to fill gaps; only the newest
+ * @param pruned the seen writes whose tombstones and change list entries may be dropped
+ * @param strays at least the ids of all stored values that are not in {@code seen}
  */
 public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned, DotSet strays) {
 
@@ -24,8 +22,8 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
             new NodeClock(DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE);
 
     /**
-     * The most ranges kept in {@code closed}, the write ids that count as never issued. Each start
-     * of a replica adds one, and every WAL entry contains them all.
+     * The most ranges of unused write ids that are remembered. Each start of a replica adds one,
+     * and every WAL entry contains them all.
      */
     private static final int CLOSED_RUNS_MAX = 64;
 
@@ -63,18 +61,15 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return new NodeClock(seen, listed, closed, pruned, dots);
     }
 
-    /**
-     * A clock that has seen nothing. All dots of the existing rows become strays (stored, but not
-     * counted as seen).
-     */
+    /** An empty version vector, which keeps the old ids as {@code strays}: stored but not seen. */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
     }
 
     /**
-     * The closed dots (write ids that no replica has) that must have been issued, and so were lost
-     * with a disk. These are the ones before a surviving dot from the same start of a replica, and
-     * those that end a range of the session's dots in {@code floor}.
+     * The write ids that were issued but that no replica has, so their writes were lost with a
+     * disk. A missing id was surely issued if a later id from the same start of a replica exists,
+     * or if a range of a session's ids ({@code floor}) ends at it.
      */
     public DotSet lost(DotSet floor) {
         List<DotSet.Run> lost = new ArrayList<>();
@@ -92,7 +87,7 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return !floor.isEmpty() && floor.intersects(lost(floor));
     }
 
-    /** Whether this clock has few enough runs to be decoded. */
+    /** Whether this version vector has few enough ranges for the decoder's limit. */
     public boolean fits() {
         int runs = seen.runCount() + listed.runCount() + pruned.runCount() + strays.runCount();
         return runs + closed.runCount() <= RowCodec.RUNS_MAX;

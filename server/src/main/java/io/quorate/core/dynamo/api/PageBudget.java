@@ -12,7 +12,6 @@ public final class PageBudget {
         this(limits, limits.pageRows());
     }
 
-    /** Creates a budget for a page of at most {@code rowsWanted} rows. */
     public PageBudget(RingLimits limits, int rowsWanted) {
         this.rowsWanted = rowsWanted;
         this.limits = limits;
@@ -27,8 +26,8 @@ public final class PageBudget {
     }
 
     /**
-     * Stops counting the last row toward the number of rows that the caller wants. It still counts
-     * toward the page limits.
+     * Excludes the last row, such as a tombstone, from the number of rows that the caller wants.
+     * The row still counts toward the page's size limits.
      */
     public void skipLastRow() {
         rowsWanted++;

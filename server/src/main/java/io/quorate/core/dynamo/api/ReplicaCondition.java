@@ -13,10 +13,7 @@ public enum ReplicaCondition {
     /** A member that is not a replica. It only forwards requests and stores hints. */
     OUTSIDE;
 
-    /**
-     * Whether a backup may use this member's store. Unless it is serving, its data may be
-     * incomplete.
-     */
+    /** Whether a backup may copy this member's store: only a serving replica is complete. */
     public boolean givesSnapshots() {
         return this == SERVING;
     }

@@ -5,10 +5,10 @@ import io.quorate.core.causal.RingChange;
 
 import java.util.List;
 
-/** What a {@code RingMachine} asks of its driver. */
+/** An action that a quorum keyspace's state machine asks the node to carry out. */
 public sealed interface RingEffect {
 
-    /** Fsync these together, then apply them, and then report {@link RingInput.Persisted}. */
+    /** Fsync the edits atomically, apply them, and then report {@link RingInput.Persisted}. */
     record Persist(List<StoreEdit> edits, RingMetadata metadata) implements RingEffect {}
 
     /** Send a message. It may be lost or reordered, but must not arrive twice. */

@@ -21,7 +21,6 @@ public sealed interface RingInput {
 
     record ClusterChanged(ClusterUpdate update) implements RingInput {}
 
-    /** A peer has connected. */
     record PeerConnected() implements RingInput {}
 
     /** A peer has closed its connection, or is suspected. */
@@ -36,7 +35,6 @@ public sealed interface RingInput {
     /** Reports whether the write-ahead log has free space. */
     record JournalSpace(boolean hasSpace) implements RingInput {}
 
-    /** Reports whether the disk is stalled. */
     record DiskStall(boolean isStalled) implements RingInput {}
 
     /** The node begins a graceful shutdown. */
@@ -45,9 +43,6 @@ public sealed interface RingInput {
     /** The write-ahead log has lost entries. The machine persists a record of the loss. */
     record JournalHole() implements RingInput {}
 
-    /**
-     * The last input of each event loop iteration. Timers run, and its edits go to the WAL
-     * together.
-     */
+    /** The last input of an event loop iteration: runs due timers, and sends edits to the WAL. */
     record TurnEnds() implements RingInput {}
 }

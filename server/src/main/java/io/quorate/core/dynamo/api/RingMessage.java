@@ -14,14 +14,14 @@ import java.util.SortedMap;
 public sealed interface RingMessage {
 
     /**
-     * A message that is dropped if its sender has an older ring version, so former replicas get no
-     * quorum.
+     * A message that is dropped if its sender has an older version of the replica set. So a
+     * coordinator cannot reach a quorum with replicas that were replaced.
      */
     sealed interface Fenced extends RingMessage {}
 
     /**
-     * A message that is dropped unless sender and receiver have the same ring version on disk. The
-     * writes that each made under earlier versions are then on its disk too.
+     * A message that is dropped unless sender and receiver have the same version of the replica set
+     * on disk. Each then also has on disk all writes that it made under earlier versions.
      */
     sealed interface SameVersion extends RingMessage {}
 
@@ -75,10 +75,7 @@ public sealed interface RingMessage {
             return mutation.isPlain() && observed.siblings().isEmpty() && w > 0;
         }
 
-        /**
-         * This put or delete without the fields that members before cluster version 4 cannot
-         * decode.
-         */
+        /** This write without the fields that members before cluster version 4 cannot decode. */
         public Coordinate withoutOptions() {
             return new Coordinate(
                     id,
@@ -125,8 +122,8 @@ public sealed interface RingMessage {
     record Pull(DotSet wanted) implements Fenced {}
 
     /**
-     * The response to a pull: a page of the wanted dots with their keys and rows, and the wanted
-     * dots that no replica had.
+     * The response to a {@link Pull}: a page of the requested writes with their keys and rows, and
+     * the requested ids that no replica has ({@code closed}).
      */
     record Missing(SortedMap<Dot, Bytes> changes, RowPage page, DotSet closed) implements Fenced {}
 
@@ -142,9 +139,7 @@ public sealed interface RingMessage {
     /** The sender has hints for the receiver. */
     record HintsWait() implements RingMessage {}
 
-    /**
-     * Acknowledges hints that the sender has fsynced, so they can be dropped, and asks for more.
-     */
+    /** Asks for more hints, and acknowledges those that are fsynced and may be dropped. */
     record TakeHints(List<Hint.Id> taken) implements RingMessage {}
 
     /** A page of hints; an empty one if none are left. */

@@ -13,10 +13,10 @@ public record RingMetadata(
     /** How far the rows can be trusted. */
     public sealed interface DataState {
 
-        /** The rows have every write that was acknowledged for this seat (replica slot). */
+        /** The rows have every write that the replica in this slot must have. */
         record Joined(int seat) implements DataState {}
 
-        /** The rows agree with the clock, but may lack acknowledged writes. */
+        /** The rows are intact, but may lack acknowledged writes. */
         record Incomplete() implements DataState {}
 
         /** Some rows are corrupt or missing. */
@@ -49,10 +49,7 @@ public record RingMetadata(
         return hasJoined(self) ? ReplicaCondition.SERVING : ReplicaCondition.JOINING;
     }
 
-    /**
-     * Whether this member finished joining in its current seat (replica slot), and has lost no data
-     * since.
-     */
+    /** Whether this member has finished joining as a replica, and has lost no data since. */
     public boolean hasJoined(NodeId self) {
         return dataState instanceof DataState.Joined(int seat)
                 && ring.seatOf(self).equals(OptionalInt.of(seat));
@@ -77,7 +74,6 @@ public record RingMetadata(
         return with(next).with(isFounder ? new DataState.Joined(seat) : dataState);
     }
 
-    /** The metadata of the same store without its rows. */
     public RingMetadata withoutRows() {
         return new RingMetadata(
                 ring,

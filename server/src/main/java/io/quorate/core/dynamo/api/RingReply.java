@@ -17,12 +17,12 @@ public sealed interface RingReply {
     sealed interface WriteReply extends RingReply {}
 
     /**
-     * The details of a write that was assigned a dot.
+     * The details of a write that its coordinator has applied.
      *
-     * @param context supersedes this write and what it superseded, but no other sibling
-     * @param superseded how many values it superseded at its coordinator
+     * @param context the causal context with which a later write replaces this one
+     * @param superseded how many values the write replaced at its coordinator
      * @param siblings how many values the key then had there
-     * @param replicas the replicas that have fsynced it, the coordinator first
+     * @param replicas the replicas that have fsynced the write, the coordinator first
      * @param hints the other members that have fsynced a hint of it
      */
     record Receipt(
@@ -76,10 +76,10 @@ public sealed interface RingReply {
     /**
      * One key in the result of a read.
      *
-     * @param values as clients see them: siblings ascending by dot, the last write, the sum of a
-     *     counter, or the elements of a set in order
-     * @param context supersedes all that the read found of this key
-     * @param row the underlying siblings, including expired ones, and the dots of that context
+     * @param values as clients see them: the concurrent values in order of write id, the last
+     *     write, the sum of a counter, or the elements of a set in order
+     * @param context the signed causal context with which a write replaces these values
+     * @param row the underlying values, including expired ones, with the unsigned context
      * @param readMillis the time at which expiry was checked
      */
     record Item(Bytes key, List<Sibling> values, Bytes context, Row row, long readMillis) {}

@@ -7,7 +7,7 @@ import io.quorate.core.causal.RingSettings;
 import java.util.EnumSet;
 import java.util.OptionalInt;
 
-/** A client's request. The caller checks the sizes of keys and values, and the machine the rest. */
+/** A client's request to a quorum keyspace. The caller has checked the key and value sizes. */
 public sealed interface RingRequest {
     /** The longest time that a request waits for the writes that its session requires. */
     long SESSION_WAIT_NANOS = 500_000_000;
@@ -55,10 +55,10 @@ public sealed interface RingRequest {
     /**
      * A write of one key.
      *
-     * @param context from an earlier reply for this key, or empty. Without one, a put adds a
-     *     sibling, and a delete removes what its {@link #read} finds. Increments and removals of
-     *     elements take none, and always read first
-     * @param r how many replicas that read asks; if empty, the lesser of R and W
+     * @param context the causal context from an earlier reply for this key, or empty. Without one,
+     *     a put adds a concurrent value, and a delete first reads the key. Increments and removals
+     *     from sets take no context, and always read first
+     * @param r how many replicas such a read asks; if empty, the lesser of R and W
      */
     record Write(
             Bytes key,
@@ -69,7 +69,7 @@ public sealed interface RingRequest {
             OptionalInt r)
             implements RingRequest {
 
-        /** The read that finds a context for a write that needs one. */
+        /** The read that precedes this write, to find the values that the write replaces. */
         public Get read(RingSettings settings) {
             RingSession own = options.session();
             var session =

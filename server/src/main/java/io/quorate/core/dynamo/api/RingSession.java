@@ -23,7 +23,7 @@ public record RingSession(DotSet read, DotSet written, Set<Guarantee> guarantees
         WRITES_FOLLOW_READS
     }
 
-    /** The writes that the replicas answering a read must have, taken together. */
+    /** The writes that a read must see. Each must be on at least one responding replica. */
     public DotSet requiredForRead() {
         return ifGuaranteed(Guarantee.READ_YOUR_WRITES, written)
                 .with(ifGuaranteed(Guarantee.MONOTONIC_READS, read));

@@ -15,7 +15,8 @@ import java.util.TreeSet;
  * A page of rows as one replica stores them.
  *
  * @param next the first key that the page does not cover, if it was cut short
- * @param seen that replica's clock, which tells a deleted key from one that it has not seen
+ * @param seen the replica's version vector, which shows whether an absent value was deleted or has
+ *     not arrived
  */
 public record RowPage(SortedMap<Bytes, Row> rows, Optional<Bytes> next, DotSet seen) {
 

@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The port through which the machine reads its durable rows, changes and hints. No method returns
- * more than a page. A row that cannot be read is never reported as absent, which would mean
- * deleted.
+ * Reads a quorum keyspace's durable rows, change list and hints. No method returns more than a
+ * page. A row that cannot be read is never reported as absent, because absent means deleted.
  */
 public interface RowStore {
 
@@ -41,27 +40,22 @@ public interface RowStore {
     Row row(Bytes key);
 
     /**
-     * The first page of rows in a range, carrying the given clock.
+     * The first page of rows in a range, labelled with the version vector {@code seen}.
      *
      * @throws CorruptRowException if one of the rows is corrupt
      */
     RowPage page(ScanRange span, DotSet seen);
 
-    /**
-     * Looks up the keys of these dots (write ids) in the change list, the index from dots to keys.
-     * Returns at most one page.
-     */
+    /** Looks up which key each of these writes changed. Returns at most one page. */
     SortedMap<Dot, Bytes> changes(DotSet listed);
 
-    /**
-     * The first keys, from this one on, whose rows have {@linkplain Row#hasTombstone tombstones}.
-     */
+    /** The first page of keys, from this one on, whose rows have tombstones. */
     List<Bytes> tombstones(Bytes from);
 
     /** The first entries of the index of times to live, from this one on. */
     List<Expiry> expiries(Expiry from);
 
-    /** Drops the rows that it has cached, so that {@link #row} shows what the disk has. */
+    /** Empties the row cache, so that {@link #row} shows what the disk has. */
     void clearCache();
 
     /** The total size of the rows read so far. Callers use it to bound the work of a step. */
@@ -74,6 +68,6 @@ public interface RowStore {
 
     Optional<Hint> hint(Hint.Id id);
 
-    /** The first page of hints for the replica in this seat (replica slot). */
+    /** The first page of hints for the replica in this slot of the ring. */
     List<Hint> hints(int seat, int countMax);
 }

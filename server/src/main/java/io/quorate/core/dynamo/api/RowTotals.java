@@ -14,8 +14,8 @@ import java.util.List;
  * @param conflicts the rows with several values
  * @param bytes the size of those keys and values
  * @param tombstones the rows with a tombstone that is not pruned yet
- * @param digest a hash of the values' dots. Contexts and deletes do not count, because replicas
- *     drop them at different times
+ * @param digest a hash of the values' write ids. Tombstones and causal contexts do not count,
+ *     because replicas drop them at different times
  */
 public record RowTotals(long keys, long conflicts, long bytes, long tombstones, long digest) {
 

@@ -39,7 +39,10 @@ public final class PromiseAssembler {
         return true;
     }
 
-    /** Whether the promise reports all votes above a slot. It omits those of learned slots. */
+    /**
+     * Whether the promise is complete, and has all of the acceptor's votes above this slot. A
+     * promise omits the slots that its acceptor knows to be chosen.
+     */
     public boolean coversAllAbove(long slot) {
         return isComplete && learned <= slot;
     }

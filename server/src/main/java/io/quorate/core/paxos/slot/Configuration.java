@@ -6,8 +6,8 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.vote.Quorums;
 
 /**
- * A membership, which decides the slots above its own, up to and including the slot of the next
- * membership.
+ * A membership and its quorums. It governs the slots after its own entry, up to and including the
+ * next membership entry.
  *
  * @param slot the slot of its entry, or a later one if the node knows it only from the state
  *     machine
@@ -22,10 +22,7 @@ public record Configuration(long slot, Members members, Quorums quorums) {
         return new Configuration(value.index(), Members.of(value));
     }
 
-    /**
-     * Whether a change has already switched to the new voters, but has not yet removed the old ones
-     * from the membership.
-     */
+    /** Whether the new voters have taken over, but the old ones are still members, as learners. */
     public boolean isSwitched() {
         return members.isChanging() && members.voters().equals(members.nextVoters());
     }

@@ -88,7 +88,7 @@ public final class SlotWindow {
         return values;
     }
 
-    /** The first runs of equal votes from a slot on. */
+    /** The first ranges of slots, from this one on, that were accepted in the same ballot. */
     public List<VoteRun> runs(long from, int countMax) {
         var runs = new ArrayList<VoteRun>();
         for (StoredValue stored : slots.tailMap(from).values()) {

@@ -13,7 +13,7 @@ import io.quorate.core.engine.LogId;
  */
 public final class NoOpFiller {
 
-    /** The round in the id of every filler. No ballot has this round. */
+    /** The ballot round that marks a gap-filling no-op. No real ballot has this round. */
     public static final long ORIGIN = 1;
 
     private NoOpFiller() {}
