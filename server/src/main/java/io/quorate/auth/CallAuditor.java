@@ -10,7 +10,6 @@ import io.quorate.auth.audit.AuditedCall;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.core.access.User;
-import io.quorate.transport.RemoteEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.SignInRequest;
@@ -22,19 +21,11 @@ final class CallAuditor implements AuditedCall.Origin {
 
     private final AccessControl node;
     private final CallAuthorizer authorizer;
-    private final AccessControl.Port port;
-    private final RemoteEnd remote;
     private Optional<String> signingIn = Optional.empty();
 
-    CallAuditor(
-            AccessControl node,
-            CallAuthorizer authorizer,
-            AccessControl.Port port,
-            RemoteEnd remote) {
+    CallAuditor(AccessControl node, CallAuthorizer authorizer) {
         this.node = node;
         this.authorizer = authorizer;
-        this.port = port;
-        this.remote = remote;
     }
 
     /** Starts the call, or refuses it if it must be audited and the log is not writable. */
@@ -89,10 +80,9 @@ final class CallAuditor implements AuditedCall.Origin {
     @Override
     public AuditLine addTo(AuditLine line) {
         String user = signingIn.or(authorizer::userName).orElse("");
-        boolean isOfNode =
-                port == AccessControl.Port.PEERS || authorizer.permit().caller().isEmpty();
+
         return line.text("user", user)
                 .text("address", authorizer.permit().address())
-                .text("via", isOfNode ? remote.node().orElseGet(remote::ipAddress) : "");
+                .text("via", authorizer.viaNode());
     }
 }

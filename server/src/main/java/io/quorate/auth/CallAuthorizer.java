@@ -103,7 +103,7 @@ public final class CallAuthorizer {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return node.audit().isEmpty()
                 ? next.startCall(call, headers)
-                : new CallAuditor(node, this, port, remote).start(policy, call, headers, next);
+                : new CallAuditor(node, this).start(policy, call, headers, next);
     }
 
     /** Reads the call's credential. It finishes at once, unless a token has to be verified. */
@@ -188,6 +188,12 @@ public final class CallAuthorizer {
                 policy == AccessPolicy.ACCESS_FIRST_USER
                         || (policy != AccessPolicy.ACCESS_OPEN && !areUsersOn());
         return remote.user().filter(_ -> isByCertificate);
+    }
+
+    /** The node that has made or forwarded the call; empty if a client has called directly. */
+    String viaNode() {
+        boolean isOfNode = port == AccessControl.Port.PEERS || permit.caller().isEmpty();
+        return isOfNode ? remote.node().orElseGet(remote::ipAddress) : "";
     }
 
     private String nameOf(long number) {

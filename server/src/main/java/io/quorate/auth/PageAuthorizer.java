@@ -25,15 +25,7 @@ import java.util.concurrent.Executor;
  * futures complete on the event loop with the user's name, or fail with {@link
  * CallFailedException}.
  */
-public final class PageAuthorizer {
-
-    private final AccessControl node;
-    private final Executor loop;
-
-    public PageAuthorizer(AccessControl node, Executor loop) {
-        this.node = node;
-        this.loop = loop;
-    }
+public record PageAuthorizer(AccessControl node, Executor loop) {
 
     /**
      * A request for a page, and who makes it.

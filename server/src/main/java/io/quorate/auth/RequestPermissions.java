@@ -56,7 +56,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     public boolean mayWatch(WatchRequest watch) {
         int keyspace = keyspace(watch.getContext());
-        return covers(Right.READ, keyspace, watch.hasRange(), watch.getKey(), watch.getRange());
+        return rightsOn(keyspace, watch.hasRange(), watch.getKey(), watch.getRange())
+                .test(Right.READ);
     }
 
     public boolean mayPut(PutRequest put) {
@@ -67,14 +68,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     public boolean mayDelete(DeleteRequest delete) {
         int keyspace = keyspace(delete.getContext());
-        Predicate<Right> has =
-                right ->
-                        covers(
-                                right,
-                                keyspace,
-                                delete.hasRange(),
-                                delete.getKey(),
-                                delete.getRange());
+        var has = rightsOn(keyspace, delete.hasRange(), delete.getKey(), delete.getRange());
         return mayFence(delete.getContext()) && changes(delete.getReturnPrevious(), has);
     }
 
@@ -177,7 +171,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     private boolean mayRun(int keyspace, Txn txn) {
         for (Compare its : txn.getComparesList()) {
-            if (!covers(Right.READ, keyspace, its.hasRange(), its.getKey(), its.getRange()))
+            if (!rightsOn(keyspace, its.hasRange(), its.getKey(), its.getRange()).test(Right.READ))
                 return false;
         }
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
@@ -192,22 +186,16 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
             case PUT -> mayPut(keyspace, put.getKey(), put.getLease(), put.getReturnPrevious());
             case DELETE -> mayDelete(keyspace, operation.getDelete());
             case READ ->
-                    covers(Right.READ, keyspace, read.hasRange(), read.getKey(), read.getRange());
+                    rightsOn(keyspace, read.hasRange(), read.getKey(), read.getRange())
+                            .test(Right.READ);
             case TXN -> mayRun(keyspace, operation.getTxn());
             case OPERATION_NOT_SET -> true;
         };
     }
 
     private boolean mayDelete(int keyspace, TxnDelete delete) {
-        return changes(
-                delete.getReturnPrevious(),
-                right ->
-                        covers(
-                                right,
-                                keyspace,
-                                delete.hasRange(),
-                                delete.getKey(),
-                                delete.getRange()));
+        var has = rightsOn(keyspace, delete.hasRange(), delete.getKey(), delete.getRange());
+        return changes(delete.getReturnPrevious(), has);
     }
 
     private boolean mayPut(int keyspace, ByteString key, long lease, boolean returnsPrevious) {
@@ -235,11 +223,12 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return user.coversLockOf(keyspace(fence), bytes(fence.getKey()));
     }
 
-    private boolean covers(
-            Right right, int keyspace, boolean isRange, ByteString key, KeyRange range) {
-        return isRange
-                ? user.covers(right, keyspace, bytes(range.getStart()), bytes(range.getEnd()))
-                : covers(right, keyspace, key);
+    /** Tests the user's rights on a range or, if the request has no range, on a key. */
+    private Predicate<Right> rightsOn(
+            int keyspace, boolean isRange, ByteString key, KeyRange range) {
+        if (!isRange) return right -> covers(right, keyspace, key);
+        return right ->
+                user.covers(right, keyspace, bytes(range.getStart()), bytes(range.getEnd()));
     }
 
     private boolean covers(Right right, int keyspace, ByteString key) {

@@ -16,8 +16,19 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Introduces this node to its peers, and decides which peers it accepts. */
-final class Handshake {
+/**
+ * Introduces this node to its peers, and decides which peers it accepts.
+ *
+ * @param status what this node's engine knows of the members
+ * @param clusterVersion the version that every member has to support
+ * @param isStillNeeded whether a node is accepted although group 1 has removed it
+ */
+record Handshake(
+        LocalNodeInfo self,
+        Supplier<EngineStatus> status,
+        IntSupplier clusterVersion,
+        IncarnationCheck.PeerIncarnations known,
+        Predicate<NodeId> isStillNeeded) {
 
     /** The version of the peer protocol. */
     private static final int PROTOCOL = 1;
@@ -31,30 +42,6 @@ final class Handshake {
 
     private static final String WAS_REMOVED =
             "was removed from this cluster, and ids are never used again";
-
-    private final LocalNodeInfo self;
-    private final Supplier<EngineStatus> status;
-    private final IntSupplier clusterVersion;
-    private final IncarnationCheck.PeerIncarnations known;
-    private final Predicate<NodeId> isStillNeeded;
-
-    /**
-     * @param status what this node's engine knows of the members
-     * @param clusterVersion the version that every member has to support
-     * @param isStillNeeded whether a node is accepted although group 1 has removed it
-     */
-    Handshake(
-            LocalNodeInfo self,
-            Supplier<EngineStatus> status,
-            IntSupplier clusterVersion,
-            IncarnationCheck.PeerIncarnations known,
-            Predicate<NodeId> isStillNeeded) {
-        this.isStillNeeded = isStillNeeded;
-        this.self = self;
-        this.status = status;
-        this.clusterVersion = clusterVersion;
-        this.known = known;
-    }
 
     Hello helloTo(NodeId peer) {
         return Hello.newBuilder()
@@ -100,8 +87,9 @@ final class Handshake {
     /** Why a hello is refused, as a sentence for the logs of both nodes. */
     Optional<String> whyNotWelcome(Hello hello) {
         if (hello.getProtocol() != PROTOCOL) {
-            String why = "%s speaks peer protocol %s, not %s";
-            return Optional.of(why.formatted(self.node(), PROTOCOL, hello.getProtocol()));
+            return Optional.of(
+                    "%s speaks peer protocol %s, not %s"
+                            .formatted(self.node(), PROTOCOL, hello.getProtocol()));
         }
         if (hello.getClusterId() != self.clusterId()) {
             return Optional.of(
@@ -111,12 +99,14 @@ final class Handshake {
                             + lostDiskOfNonMember(hello).map(why -> " " + why).orElse(""));
         }
         if (!hello.getTo().equals(self.node().name())) {
-            String why = "the node at this address is %s, not '%s'";
-            return Optional.of(why.formatted(self.node(), hello.getTo()));
+            return Optional.of(
+                    "the node at this address is %s, not '%s'"
+                            .formatted(self.node(), hello.getTo()));
         }
         if (!hello.getEngine().equals(self.engine())) {
-            String why = "%s runs engine '%s', not '%s'";
-            return Optional.of(why.formatted(self.node(), self.engine(), hello.getEngine()));
+            return Optional.of(
+                    "%s runs engine '%s', not '%s'"
+                            .formatted(self.node(), self.engine(), hello.getEngine()));
         }
         if (clusterVersion(hello) < clusterVersion.getAsInt()) {
             return Optional.of(

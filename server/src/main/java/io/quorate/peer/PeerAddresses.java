@@ -80,7 +80,7 @@ final class PeerAddresses {
                 CONNECT_TIMEOUT_MILLIS << Math.min(failures / all().size(), DOUBLINGS_MAX));
     }
 
-    /** The peer has answered. */
+    /** Called when the peer has answered. Resets the connect timeout. */
     void onConnected() {
         failures = 0;
     }

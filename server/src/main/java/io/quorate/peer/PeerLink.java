@@ -131,8 +131,8 @@ final class PeerLink {
 
     private void limitWait(Stream opening) {
         Optional<Long> millis = addresses.connectTimeoutMillis();
-        millis.ifPresent(
-                its -> loop.schedule(opening::endUnlessWelcome, its, TimeUnit.MILLISECONDS));
+        if (millis.isEmpty()) return;
+        var _ = loop.schedule(opening::endUnlessWelcome, millis.get(), TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -12,16 +12,10 @@ import io.netty.channel.MaxMessagesRecvByteBufAllocator;
  * member has sent. Netty's default is 1 MiB, so under client load entries would wait for seconds,
  * and the heartbeats behind them.
  */
-public final class PeerReadAhead implements ServerInterceptor {
+public record PeerReadAhead(ConnectionTracker connections) implements ServerInterceptor {
 
     /** Buffers read per iteration. At 64 KiB each, they hold a leader's 8 MiB in flight. */
     static final int BUFFERS_MAX = 128;
-
-    private final ConnectionTracker connections;
-
-    public PeerReadAhead(ConnectionTracker connections) {
-        this.connections = connections;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

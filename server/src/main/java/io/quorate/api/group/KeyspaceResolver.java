@@ -31,8 +31,16 @@ import java.util.function.Supplier;
  * Resolves keyspace names in the state that this node has applied. A node that does not know a name
  * may just be lagging, so a name is reported as unknown only after a linearizable read has not
  * found it either. Runs on the event loop.
+ *
+ * @param mailbox takes the requests to the replica
+ * @param applied finds a keyspace whose keys are in the applied state
+ * @param directory knows where other keyspaces live
  */
-public final class KeyspaceResolver {
+public record KeyspaceResolver(
+        Consumer<ReplicaInput> mailbox,
+        GrpcErrors failures,
+        Function<String, Optional<Keyspace>> applied,
+        Supplier<Directory> directory) {
 
     /** A keyspace id that is never assigned. The state machine refuses every command for it. */
     private static final int NONE = 0;
@@ -41,27 +49,6 @@ public final class KeyspaceResolver {
     public interface KeyspaceReader {
         /** Called when the state is as current as requested, and the keyspace exists in it. */
         void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
-    }
-
-    private final Consumer<ReplicaInput> mailbox;
-    private final GrpcErrors failures;
-    private final Function<String, Optional<Keyspace>> applied;
-    private final Supplier<Directory> directory;
-
-    /**
-     * @param mailbox takes the requests to the replica
-     * @param applied finds a keyspace whose keys are in the applied state
-     * @param directory knows where other keyspaces live
-     */
-    public KeyspaceResolver(
-            Consumer<ReplicaInput> mailbox,
-            GrpcErrors failures,
-            Function<String, Optional<Keyspace>> applied,
-            Supplier<Directory> directory) {
-        this.mailbox = mailbox;
-        this.failures = failures;
-        this.applied = applied;
-        this.directory = directory;
     }
 
     /** A resolver that also finds the keyspaces that {@code others} knows. */

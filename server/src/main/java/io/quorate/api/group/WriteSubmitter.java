@@ -22,10 +22,12 @@ import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
 import io.quorate.transport.Responses;
+import io.quorate.v1.ResponseHeader;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -62,6 +64,12 @@ public record WriteSubmitter(
             StreamObserver<T> responses,
             BiFunction<Outcome, ReplicaPosition, T> response) {
         command(Permit.ofCall(), command, responses, response);
+    }
+
+    /** Like {@link #serve}, for a command whose response holds only the header. */
+    public <T> void acknowledge(
+            Command command, StreamObserver<T> responses, Function<ResponseHeader, T> response) {
+        serve(command, responses, (_, position) -> response.apply(headers.ofChange(position)));
     }
 
     /** Posts a command and responds to the call. Throws a gRPC error if the command is invalid. */

@@ -1,9 +1,7 @@
 package io.quorate.api.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.WriteSubmitter;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
@@ -24,11 +22,9 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
     private static final long TTL_MS_DEFAULT = 600_000;
 
     private final WriteSubmitter writes;
-    private final ResponseHeaders headers;
 
-    ClientsService(GroupContext context) {
-        this.writes = context.writes();
-        this.headers = context.headers();
+    ClientsService(WriteSubmitter writes) {
+        this.writes = writes;
     }
 
     @Override
@@ -48,7 +44,7 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
             throw new InvariantViolation("a registration came out as " + outcome);
         }
         return RegisterClientResponse.newBuilder()
-                .setHeader(headers.ofChange(position))
+                .setHeader(writes.headers().ofChange(position))
                 .setClientId(registered.client())
                 .setTtlMs(ttlMs)
                 .build();
@@ -56,24 +52,18 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
 
     @Override
     public void keepAlive(KeepClientRequest request, StreamObserver<KeepClientResponse> responses) {
-        writes.serve(
+        writes.acknowledge(
                 new Command.KeepAliveClient(request.getClientId()),
                 responses,
-                (_, position) ->
-                        KeepClientResponse.newBuilder()
-                                .setHeader(headers.ofChange(position))
-                                .build());
+                header -> KeepClientResponse.newBuilder().setHeader(header).build());
     }
 
     @Override
     public void forget(
             ForgetClientRequest request, StreamObserver<ForgetClientResponse> responses) {
-        writes.serve(
+        writes.acknowledge(
                 new Command.UnregisterClient(request.getClientId()),
                 responses,
-                (_, position) ->
-                        ForgetClientResponse.newBuilder()
-                                .setHeader(headers.ofChange(position))
-                                .build());
+                header -> ForgetClientResponse.newBuilder().setHeader(header).build());
     }
 }

@@ -58,7 +58,7 @@ final class ClusterSurvey {
         return new TreeSet<>(responses.keySet());
     }
 
-    /** The nodes that may only need a moment to catch up in one of their groups. */
+    /** The nodes that lag in a group in which they take part, and so may soon catch up. */
     SortedSet<NodeId> lagging() {
         return where(
                 (_, response) ->

@@ -1,10 +1,8 @@
 package io.quorate.api.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.WriteSubmitter;
 import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
@@ -22,13 +20,12 @@ import java.util.function.IntSupplier;
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
     private final WriteSubmitter writes;
-    private final ResponseHeaders headers;
+
     private final IntSupplier clusterVersion;
 
-    HistoryService(GroupContext context, IntSupplier clusterVersion) {
+    HistoryService(WriteSubmitter writes, IntSupplier clusterVersion) {
+        this.writes = writes;
         this.clusterVersion = clusterVersion;
-        this.writes = context.writes();
-        this.headers = context.headers();
     }
 
     @Override
@@ -42,11 +39,10 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
         int needed = ClusterVersion.WITH_REVISION_SKIPS;
         if (clusterVersion.getAsInt() < needed)
             throw GrpcErrors.invalid(ClusterVersion.neededFor("a skip of revisions", needed));
-        writes.serve(new Command.SkipRevisions(request.getRevision()), responses, this::skipped);
-    }
-
-    private SkipRevisionsResponse skipped(Outcome outcome, ReplicaPosition position) {
-        return SkipRevisionsResponse.newBuilder().setHeader(headers.ofChange(position)).build();
+        writes.acknowledge(
+                new Command.SkipRevisions(request.getRevision()),
+                responses,
+                header -> SkipRevisionsResponse.newBuilder().setHeader(header).build());
     }
 
     private CompactResponse compacted(Outcome outcome, ReplicaPosition position) {
@@ -54,7 +50,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
             throw new InvariantViolation("a compaction came out as " + outcome);
         }
         return CompactResponse.newBuilder()
-                .setHeader(headers.ofChange(position, revision))
+                .setHeader(writes.headers().ofChange(position, revision))
                 .setCompactedRevision(floor)
                 .build();
     }

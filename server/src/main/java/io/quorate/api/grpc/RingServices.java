@@ -6,6 +6,7 @@ import io.quorate.api.GroupCalls;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.ring.RingKeyspaceService;
 import io.quorate.api.ring.RingKvService;
+import io.quorate.api.ring.RingResponses;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
@@ -28,11 +29,9 @@ final class RingServices implements GroupCalls {
         MaintenanceService.HeaderSource header =
                 (_, then) -> then.accept(headers.ofEpoch(ring.epoch()).build());
         maintenance = node.maintenance(header, failures, snapshots, ring::checkGivesSnapshots);
-        services =
-                List.of(
-                        new RingKvService(ring, headers, failures, node.memory(), node.calls()),
-                        new RingKeyspaceService(ring, headers, failures),
-                        maintenance);
+        var replies = new RingResponses(ring, headers, failures);
+        var kv = new RingKvService(replies, node.memory(), node.calls());
+        services = List.of(kv, new RingKeyspaceService(ring, replies), maintenance);
     }
 
     @Override

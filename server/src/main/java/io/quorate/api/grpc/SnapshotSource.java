@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 /** Takes and reads snapshots of this node's state. Each result arrives on another thread. */
 public interface SnapshotSource {
 
-    /** The result of taking a snapshot. */
     sealed interface Result {}
 
     record Taken(Manifest manifest, SnapshotContents contents) implements Result {}
@@ -35,7 +34,6 @@ public interface SnapshotSource {
         return isEmpty ? NotTaken.NO_STATE : NotTaken.NO_SPACE;
     }
 
-    /** Takes a snapshot. */
     void take(Consumer<Result> then);
 
     /**
@@ -43,6 +41,5 @@ public interface SnapshotSource {
      */
     void read(Bytes snapshot, int file, long offset, int length, Consumer<Optional<Bytes>> then);
 
-    /** Releases a snapshot. */
     void release(Bytes snapshot);
 }

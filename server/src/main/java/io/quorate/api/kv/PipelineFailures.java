@@ -9,13 +9,33 @@ import io.quorate.replica.api.Failure;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineFailure;
+import io.quorate.v1.PipelineRequest;
+
+import java.util.Optional;
 
 /**
- * Translates failures of single operations to results on a stream, and to the end of the stream.
+ * The errors of pipelines, for groups and rings: which batches are invalid, and how the failure of
+ * one operation reaches the client.
  */
 public final class PipelineFailures {
 
+    /** How many operations a batch may hold. */
+    static final int BATCH_OPERATIONS_MAX = 1_024;
+
     private PipelineFailures() {}
+
+    /** The error for an invalid batch, which ends its stream; empty if the batch is valid. */
+    public static Optional<StatusRuntimeException> whyInvalid(PipelineRequest batch) {
+        int count = batch.getOperationsCount();
+        if (count > 0 && count <= BATCH_OPERATIONS_MAX) return Optional.empty();
+        String why = "a batch holds 1 to " + BATCH_OPERATIONS_MAX + " operations, not " + count;
+        return Optional.of(GrpcErrors.invalid(why));
+    }
+
+    /** The error for an operation that contains no request. */
+    public static StatusRuntimeException emptyOperation() {
+        return GrpcErrors.invalid("an operation of the batch is empty or unknown");
+    }
 
     /**
      * Whether this failure of an operation ends the stream. It does if a retry could succeed,

@@ -70,7 +70,7 @@ abstract sealed class PipelineStep
                 case GET ->
                         new PipelineGet(
                                 stream, bytes, requests.get(stream.permit, operation.getGet()));
-                case OPERATION_NOT_SET -> throw PipelineLimits.emptyOperation();
+                case OPERATION_NOT_SET -> throw PipelineFailures.emptyOperation();
             };
         } catch (StatusRuntimeException invalid) {
             return new Refused(stream, bytes, invalid);

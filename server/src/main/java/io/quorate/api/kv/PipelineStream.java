@@ -121,7 +121,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     public void onNext(PipelineRequest batch) {
         isBatchRequested = false;
         if (isClosed || end.isPresent()) return;
-        Optional<StatusRuntimeException> invalid = PipelineLimits.whyInvalid(batch);
+        Optional<StatusRuntimeException> invalid = PipelineFailures.whyInvalid(batch);
         if (invalid.isPresent()) {
             endWith(invalid.get());
             return;
@@ -320,7 +320,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Whether a write that has begun may still reach the log. None does after the stream has ended.
+     * Whether a write that has begun may still reach the log. It may not once the stream is closed,
+     * or an earlier operation has ended the stream.
      */
     boolean mayBeDone(PipelineStep write) {
         return !isClosed && write.index <= lastIndex;

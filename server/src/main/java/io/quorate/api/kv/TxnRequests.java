@@ -30,13 +30,7 @@ import java.util.List;
  * Translates transactions to commands, and throws a gRPC error for an invalid one. {@link Limits}
  * checks sizes later, except for the depth, which has to be limited here to protect the stack.
  */
-final class TxnRequests {
-
-    private final int keyspace;
-
-    private TxnRequests(int keyspace) {
-        this.keyspace = keyspace;
-    }
+record TxnRequests(int keyspace) {
 
     /** The command of a transaction whose keys are in a keyspace. */
     static Command.Txn command(int keyspace, Txn txn) {

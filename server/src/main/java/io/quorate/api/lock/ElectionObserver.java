@@ -74,13 +74,8 @@ final class ElectionObserver implements OneShotWatch.Listener {
         KeySpan span =
                 first.map(place -> KeySpan.ofKey(queue.keyspace(), place.key()))
                         .orElseGet(queue::span);
-        var next =
-                new OneShotWatch(
-                        context,
-                        WatchSelector.allOf(span),
-                        seen.getRevision() + 1,
-                        IDLE_NANOS,
-                        this);
+        var selector = WatchSelector.allOf(span);
+        var next = new OneShotWatch(context, selector, seen.getRevision() + 1, IDLE_NANOS, this);
         watch = Optional.of(next);
         next.begin();
     }

@@ -35,13 +35,8 @@ final class LockCommands {
      */
     static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
-        var put =
-                new Command.Put(
-                        key.keyspace(),
-                        key.key(),
-                        value.orElse(Bytes.EMPTY),
-                        lease,
-                        Previous.LEFT_OUT);
+        Bytes stored = value.orElse(Bytes.EMPTY);
+        var put = new Command.Put(key.keyspace(), key.key(), stored, lease, Previous.LEFT_OUT);
         var read = new Query(key, 1, Query.Content.KEYS);
         List<Operation> again =
                 value.isEmpty() ? List.of(read) : List.of(putIfChanged(key, put), read);

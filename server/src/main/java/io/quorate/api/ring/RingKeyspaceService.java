@@ -5,8 +5,6 @@ import static io.grpc.stub.ServerCalls.asyncUnaryCall;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import io.quorate.call.GrpcErrors;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.call.WireKeys;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
@@ -33,18 +31,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Describes and repairs a quorum keyspace. The ring serves both, so group 1 needs no majority. */
-public final class RingKeyspaceService implements BindableService {
-
-    private final ServedRing ring;
-
-    private final RingResponses replies;
-
-    public RingKeyspaceService(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
-        this.ring = ring;
-
-        this.replies = new RingResponses(ring, headers, failures);
-    }
+/** Describes and repairs a quorum keyspace. Both work even while group 1 has no majority. */
+public record RingKeyspaceService(ServedRing ring, RingResponses replies)
+        implements BindableService {
 
     /** The wire form of a ring's keyspace, with the usage of this node's replica. */
     public static Keyspace toWire(ServedRing held) {

@@ -11,7 +11,6 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.causal.RingSettings;
@@ -41,25 +40,17 @@ import java.util.function.Function;
 /** Serves the puts, deletes, updates, gets, ranges and batches of a ring. */
 public final class RingKvService implements BindableService {
 
+    final RingResponses replies;
+    final CallMemory memory;
+    final CallListener calls;
     private final RingRequestValidator requests;
-    private final RingResponses replies;
-
-    private final CallMemory memory;
-    private final CallListener calls;
-
     private final PageWindow window = new PageWindow();
 
-    public RingKvService(
-            ServedRing ring,
-            ResponseHeaders headers,
-            GrpcErrors failures,
-            CallMemory memory,
-            CallListener calls) {
-        this.requests = new RingRequestValidator(ring, headers);
-        this.replies = new RingResponses(ring, headers, failures);
-
+    public RingKvService(RingResponses replies, CallMemory memory, CallListener calls) {
+        this.replies = replies;
         this.memory = memory;
         this.calls = calls;
+        this.requests = new RingRequestValidator(replies.ring(), replies.headers());
     }
 
     @Override
@@ -166,8 +157,7 @@ public final class RingKvService implements BindableService {
     }
 
     private StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
-        var call = (ServerCallStreamObserver<PipelineResponse>) responses;
-        return new RingPipeline(this, call, memory, calls, replies.failures()).open();
+        return new RingPipeline(this, (ServerCallStreamObserver<PipelineResponse>) responses);
     }
 
     private void range(RangeRequest request, StreamObserver<RangeResponse> pages) {

@@ -4,16 +4,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.kv.PipelineFailures;
-import io.quorate.api.kv.PipelineLimits;
 import io.quorate.api.kv.PipelineResponder;
 import io.quorate.auth.Permit;
 import io.quorate.call.AccessErrors;
-import io.quorate.call.CallListener;
 import io.quorate.call.CallListener.Kind;
+import io.quorate.call.CallListener.Shape;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Observers;
-import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.access.Access;
@@ -36,9 +34,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     private final RingKvService service;
     private final ServerCallStreamObserver<PipelineResponse> call;
-    private final CallMemory memory;
-    private final CallListener calls;
-    private final GrpcErrors failures;
+
     private final Permit permit = Permit.ofCall();
     private final CallMeter meter = CallMeter.ofCall();
     private final List<Result> results = new ArrayList<>();
@@ -50,33 +46,25 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     private long resultBytes;
 
-    RingPipeline(
-            RingKvService service,
-            ServerCallStreamObserver<PipelineResponse> call,
-            CallMemory memory,
-            CallListener calls,
-            GrpcErrors failures) {
+    /** Sets up the stream, and requests its one batch from the client. */
+    RingPipeline(RingKvService service, ServerCallStreamObserver<PipelineResponse> call) {
         this.service = service;
         this.call = call;
-        this.memory = memory;
-        this.calls = calls;
-        this.failures = failures;
-    }
-
-    /** Sets up the stream, and requests its one batch from the client. */
-    RingPipeline open() {
-        meter.onOverload(() -> refuse(failures.of(MemoryLimiter.TOO_MANY_REQUESTS)));
+        meter.onOverload(this::refuseAsOverloaded);
         call.disableAutoRequest();
         call.setOnCancelHandler(() -> isBegun = true);
         call.request(1);
-        return this;
+    }
+
+    private void refuseAsOverloaded() {
+        refuse(service.replies.failures().of(MemoryLimiter.TOO_MANY_REQUESTS));
     }
 
     @Override
     public void onNext(PipelineRequest batch) {
-        if (meter.isOverloaded()) refuse(failures.of(MemoryLimiter.TOO_MANY_REQUESTS));
+        if (meter.isOverloaded()) refuseAsOverloaded();
         if (!batch.getUnordered()) refuse(KeyspaceErrors.needsConsensus("ordered pipeline"));
-        PipelineLimits.whyInvalid(batch).ifPresent(this::refuse);
+        PipelineFailures.whyInvalid(batch).ifPresent(this::refuse);
         if (!isBegun) begin(batch);
     }
 
@@ -85,8 +73,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // Test isBegun here too: every stream ends here, and building an unused error would cost a
-        // stack trace.
+        // Check isBegun first: every stream ends here, and an unused error would cost a stack
+        // trace.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
@@ -105,7 +93,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         begunNanos = System.nanoTime();
         unanswered = batch.getOperationsCount();
         requestBytes = meter.memoryBytes(batch);
-        var _ = memory.requests().acquire(requestBytes);
+        var _ = service.memory.requests().acquire(requestBytes);
         batch.getOperationsList().forEach(this::begin);
     }
 
@@ -125,7 +113,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
                 case GET ->
                         service.get(operation.getGet(), result.of(PipelineResult.Builder::setGet));
                 case TXN -> throw KeyspaceErrors.needsConsensus("transaction");
-                case OPERATION_NOT_SET -> throw PipelineLimits.emptyOperation();
+                case OPERATION_NOT_SET -> throw PipelineFailures.emptyOperation();
             }
         } catch (StatusRuntimeException refusal) {
             result.fail(refusal);
@@ -134,16 +122,16 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     private void answered(int bytes) {
         resultBytes += bytes;
-        memory.responses().pending(bytes);
+        service.memory.responses().pending(bytes);
         if (--unanswered > 0) return;
-        memory.requests().release(requestBytes);
-        memory.responses().pending(-resultBytes);
+        service.memory.requests().release(requestBytes);
+        service.memory.responses().pending(-resultBytes);
         var responder = new PipelineResponder((response, _) -> call.onNext(response));
         for (Result result : results) {
             responder.count(result.kind, begunNanos);
             if (!call.isCancelled()) responder.add(result.encoded);
         }
-        responder.finish(calls);
+        responder.finish(service.calls);
         if (!call.isCancelled()) call.onCompleted();
     }
 
@@ -166,8 +154,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         }
 
         private void succeed(PipelineResult result) {
-            if (result.hasGet() && !memory.responses().hasCapacityFor(result))
-                fail(failures.of(MemoryLimiter.TOO_MANY_RESPONSES));
+            if (result.hasGet() && !service.memory.responses().hasCapacityFor(result))
+                fail(service.replies.failures().of(MemoryLimiter.TOO_MANY_RESPONSES));
             else set(result);
         }
 
@@ -177,7 +165,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
          */
         void fail(StatusRuntimeException why) {
             String code = why.getStatus().getCode().name();
-            calls.handled(KvGrpc.SERVICE_NAME, "Pipeline", CallListener.Shape.STREAM, code, 0);
+            service.calls.handled(KvGrpc.SERVICE_NAME, "Pipeline", Shape.STREAM, code, 0);
             set(PipelineResult.newBuilder().setFailure(PipelineFailures.of(why)).build());
         }
 

@@ -93,13 +93,8 @@ final class RingRangeStream {
         }
         // Ask for one key beyond the limit, to learn whether there are more.
         int wanted = limit - keys < Integer.MAX_VALUE ? (int) (limit - keys + 1) : 0;
-        var page =
-                new RingRequest.Range(
-                        from,
-                        Requests.bytes(request.getEnd()),
-                        wanted,
-                        options.repair(),
-                        options.terms());
+        Bytes end = Requests.bytes(request.getEnd());
+        var page = new RingRequest.Range(from, end, wanted, options.repair(), options.terms());
         replies.submit(page, RingReply.Found.class, call, done, this::sendPage);
     }
 

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Passes calls to a ring, and turns its replies into headers and statuses. */
-record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
+public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
 
     /**
      * The largest receipt (the report of which replicas took part) in an error. Errors travel in

@@ -132,14 +132,12 @@ public record AccountChanges(
     }
 
     private StreamObserver<AccountsResponse> afterCopies(StreamObserver<AccountsResponse> call) {
-        return Observers.of(
-                done ->
-                        awaitCopies(
-                                access.rights().first().version(),
-                                System.nanoTime() + COPIES_NANOS_MAX,
-                                done,
-                                call),
-                refusal -> Responses.fail(call, (StatusRuntimeException) refusal));
+        Consumer<AccountsResponse> await =
+                done -> {
+                    long version = access.rights().first().version();
+                    awaitCopies(version, System.nanoTime() + COPIES_NANOS_MAX, done, call);
+                };
+        return Observers.of(await, why -> Responses.fail(call, (StatusRuntimeException) why));
     }
 
     private void awaitCopies(

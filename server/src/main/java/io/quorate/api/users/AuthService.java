@@ -3,6 +3,7 @@ package io.quorate.api.users;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AccessControl;
+import io.quorate.auth.Passwords;
 import io.quorate.auth.Permit;
 import io.quorate.auth.Secrets;
 import io.quorate.auth.Tokens;
@@ -85,17 +86,11 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         String name = request.getUser();
         Consumer<StatusRuntimeException> refused = why -> Responses.fail(call, why);
         Consumer<User> accepted = user -> issue(user, expiry(request), call);
+        Passwords passwords = access.passwords();
+        Optional<User> named = accounts.named(name);
         if (!accounts.isEnabled()) refused.accept(AccessErrors.of(AccountRefusal.USERS_OFF));
         else if (isMalformed(request)) refused.accept(AccessErrors.wrongPassword());
-        else
-            access.passwords()
-                    .check(
-                            accounts.named(name),
-                            name,
-                            request.getPassword(),
-                            address,
-                            refused,
-                            accepted);
+        else passwords.check(named, name, request.getPassword(), address, refused, accepted);
     }
 
     private static boolean isMalformed(SignInRequest request) {

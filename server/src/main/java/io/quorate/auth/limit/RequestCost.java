@@ -8,8 +8,8 @@ import io.quorate.v1.PipelineRequest;
 /**
  * What a request counts toward the limits of its user.
  *
- * @param bytes on the wire
- * @param memoryBytes while it waits for its response
+ * @param bytes the size of the request on the wire
+ * @param memoryBytes the memory that the request takes while it waits for its response
  */
 public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes) {
 

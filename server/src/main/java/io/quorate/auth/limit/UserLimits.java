@@ -4,7 +4,7 @@ package io.quorate.auth.limit;
  * The limits for each user at this member. 0 means no limit.
  *
  * @param requestsPerSecond each operation of a pipeline counts as a request
- * @param bytesPerSecond of requests and responses together
+ * @param bytesPerSecond counts requests and responses together
  * @param watches open watches, including observers of elections
  * @param memoryPercent the user's share of the request budget, and of the response budget
  */

@@ -192,8 +192,9 @@ public final class RaftCodec {
             LogEntry wire = body.getEntries(i);
             long term = term(wire.getTerm());
             if (term < lastTerm || term > body.getTerm()) {
-                String why = "an entry of term %s after term %s in a message of term %s";
-                throw new MalformedMessage(why.formatted(term, lastTerm, body.getTerm()));
+                throw new MalformedMessage(
+                        "an entry of term %s after term %s in a message of term %s"
+                                .formatted(term, lastTerm, body.getTerm()));
             }
             lastTerm = term;
             entries[i] = WireEntries.decode(new LogId(term, prev.index() + 1 + i), wire);

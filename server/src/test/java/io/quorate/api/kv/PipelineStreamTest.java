@@ -157,12 +157,12 @@ final class PipelineStreamTest {
     @Test
     void aBatchHasNoMoreOperationsThanItMay() {
         var client = new PipelineClient(pipelines);
-        client.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX));
+        client.sends(puts(PipelineFailures.BATCH_OPERATIONS_MAX));
         goOn();
-        assertEquals(PipelineLimits.BATCH_OPERATIONS_MAX, client.results().size());
-        client.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX + 1));
+        assertEquals(PipelineFailures.BATCH_OPERATIONS_MAX, client.results().size());
+        client.sends(puts(PipelineFailures.BATCH_OPERATIONS_MAX + 1));
         goOn();
-        assertEquals(PipelineLimits.BATCH_OPERATIONS_MAX, client.results().size());
+        assertEquals(PipelineFailures.BATCH_OPERATIONS_MAX, client.results().size());
         assertEquals(ErrorReason.INVALID, client.end().getReason());
     }
 
@@ -254,11 +254,11 @@ final class PipelineStreamTest {
         var client = new PipelineClient(pipelines);
         int batches = 0;
         while (client.isMoreRequested()) {
-            client.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX));
+            client.sends(puts(PipelineFailures.BATCH_OPERATIONS_MAX));
             batches++;
         }
         assertEquals(
-                PipelineStream.PENDING_OPERATIONS_MAX / PipelineLimits.BATCH_OPERATIONS_MAX,
+                PipelineStream.PENDING_OPERATIONS_MAX / PipelineFailures.BATCH_OPERATIONS_MAX,
                 batches);
         goOn();
         assertTrue(client.isMoreRequested());
@@ -303,7 +303,7 @@ final class PipelineStreamTest {
         var slow = new PipelineClient(pipelines);
         var other = new PipelineClient(pipelines);
         slow.call.stopReading();
-        slow.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX));
+        slow.sends(puts(PipelineFailures.BATCH_OPERATIONS_MAX));
         other.sends(put("k", "1"), get("k"));
         goOn();
         assertEquals(List.of("done", "k=1"), other.results());
