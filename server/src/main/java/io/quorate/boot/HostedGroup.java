@@ -78,8 +78,6 @@ final class HostedGroup extends HostedReplica {
                         node.network().standby().outbox(id),
                         work,
                         work,
-                        work,
-                        work,
                         events,
                         watches);
         this.replica =

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * Refuses clients while the other members reject this node because it has lost its disk. It also
  * stores and logs whether they have accepted its data directory. Runs on the event loop.
  */
-final class ServingGate implements LostDiskGuard.Owner {
+final class ServingGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingGate.class);
 
@@ -66,7 +66,7 @@ final class ServingGate implements LostDiskGuard.Owner {
                         current,
                         storage.first().recovered().members(),
                         config.cluster().newClusterWait().toNanos(),
-                        this);
+                        this::statusChanged);
         logStatus(lostDiskGuard.status());
         return lostDiskGuard;
     }
@@ -95,8 +95,7 @@ final class ServingGate implements LostDiskGuard.Owner {
         watches.remove(hub);
     }
 
-    @Override
-    public void statusChanged(DataDirStatus status) {
+    private void statusChanged(DataDirStatus status) {
         current = status;
         write(status);
         logStatus(status);

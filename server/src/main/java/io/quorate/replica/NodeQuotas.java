@@ -31,12 +31,7 @@ public record NodeQuotas(
      */
     private static final int SCANS_MAX = 4;
 
-    /** Creates a node's quotas, with the shares of its first replica and no limit on leases. */
-    public static NodeQuotas of(ReplicaLimits limits) {
-        return of(limits, Integer.MAX_VALUE);
-    }
-
-    /** Creates a node's quotas, with a limit on the leases and registered clients of all groups. */
+    /** Creates a node's quotas; {@code leasesMax} limits all groups' leases and clients. */
     public static NodeQuotas of(ReplicaLimits limits, long leasesMax) {
         return new NodeQuotas(
                 limits.snapshots().newRate(),

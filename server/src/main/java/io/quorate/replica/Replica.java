@@ -119,7 +119,7 @@ public final class Replica implements GroupReplica {
         this.singleMemberReads = new SingleMemberReads(engineView);
         this.writes =
                 new ProposalQueue(engineView, state, quotas.leases(), logTime, ports.observer());
-        this.historyPurger = new HistoryPurger(state, ports.history(), limits.history());
+        this.historyPurger = new HistoryPurger(state, ports.states()::read, limits.history());
         this.reads = new ReadQueue(readServer, ports.observer());
         // Group 1 never delays applying, because the other groups wait for its keyspace directory.
         this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
@@ -134,7 +134,7 @@ public final class Replica implements GroupReplica {
                         self,
                         engineView,
                         state,
-                        ports.scrubReads(),
+                        ports.states(),
                         limits.digests(),
                         quotas.scrubs(),
                         quotas.scans(),
@@ -419,7 +419,7 @@ public final class Replica implements GroupReplica {
                     corruptionChecker.read(nowNanos, of.scan(), of.progress());
             case ReplicaInput.CheckDigests check ->
                     corruptionChecker.awaitComparison(
-                            status -> check.callback().compared(status, readServer.position()));
+                            status -> check.callback().accept(status, readServer.position()));
             case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
             case ReplicaInput.RightsUpdate(Accounts accounts) -> rights.update(accounts);
             case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
@@ -708,7 +708,7 @@ public final class Replica implements GroupReplica {
 
         @Override
         public long initialSnapshotIndex() {
-            return ports.snapshots().initialSnapshotIndex();
+            return ports.states().initialSnapshotIndex();
         }
 
         @Override

@@ -38,72 +38,28 @@ public record ReplicaLimits(
     /** The default of {@link #journalTailBytes}: some seconds of full load. */
     public static final long JOURNAL_TAIL_BYTES_DEFAULT = 128L << 20;
 
-    public ReplicaLimits(
-            int requestsMax,
-            int applyEntriesMax,
-            int applyBytesMax,
-            int parkedEntriesMax,
-            long flushBytes) {
-        this(
-                requestsMax,
-                applyEntriesMax,
-                applyBytesMax,
-                parkedEntriesMax,
-                flushBytes,
-                JOURNAL_TAIL_BYTES_DEFAULT,
-                SnapshotLimits.defaults(),
-                DigestLimits.NEVER,
-                HistoryLimits.defaults());
+    /** Builds the limits from the parts that an operator can configure; the others are fixed. */
+    public static ReplicaLimits of(
+            long journalTailBytes,
+            SnapshotLimits snapshots,
+            DigestLimits digests,
+            HistoryRetention retention) {
+        HistoryLimits history = HistoryLimits.of(retention);
+        return new ReplicaLimits(
+                20_000,
+                1_024,
+                4 << 20,
+                8_192,
+                64L << 20,
+                journalTailBytes,
+                snapshots,
+                digests,
+                history);
     }
 
     public static ReplicaLimits defaults() {
-        return new ReplicaLimits(20_000, 1_024, 4 << 20, 8_192, 64L << 20);
-    }
-
-    /** A copy with another journal tail size and other snapshot limits. */
-    public ReplicaLimits with(long tailBytes, SnapshotLimits snapshotLimits) {
-        return new ReplicaLimits(
-                requestsMax,
-                applyEntriesMax,
-                applyBytesMax,
-                parkedEntriesMax,
-                flushBytes,
-                tailBytes,
-                snapshotLimits,
-                digests,
-                history);
-    }
-
-    /** The same limits with other limits on digests. */
-    public ReplicaLimits with(DigestLimits digestLimits) {
-        return new ReplicaLimits(
-                requestsMax,
-                applyEntriesMax,
-                applyBytesMax,
-                parkedEntriesMax,
-                flushBytes,
-                journalTailBytes,
-                snapshots,
-                digestLimits,
-                history);
-    }
-
-    /** The same limits with another history retention. */
-    public ReplicaLimits withRetention(HistoryRetention retention) {
-        return with(history.withRetention(retention));
-    }
-
-    /** The same limits with other limits on history. */
-    public ReplicaLimits with(HistoryLimits historyLimits) {
-        return new ReplicaLimits(
-                requestsMax,
-                applyEntriesMax,
-                applyBytesMax,
-                parkedEntriesMax,
-                flushBytes,
-                journalTailBytes,
-                snapshots,
-                digests,
-                historyLimits);
+        var forever = new HistoryRetention.Forever();
+        return of(
+                JOURNAL_TAIL_BYTES_DEFAULT, SnapshotLimits.defaults(), DigestLimits.NEVER, forever);
     }
 }

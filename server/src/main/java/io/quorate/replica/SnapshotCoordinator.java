@@ -123,10 +123,10 @@ final class SnapshotCoordinator
         this.ports = ports;
         this.owner = owner;
         this.sending =
-                new SnapshotSender(ports.snapshots(), this, limits.snapshots(), quotas.snapshots());
+                new SnapshotSender(ports.states(), this, limits.snapshots(), quotas.snapshots());
         this.transfers = quotas.transfers();
         this.nearby = new NearbySource(limits.snapshots());
-        this.receiving = new SnapshotReceiver(ports.snapshots(), this, limits.snapshots());
+        this.receiving = new SnapshotReceiver(ports.states(), this, limits.snapshots());
         this.catchUp = new CatchUpTracker(limits.snapshots().retentionNanos());
     }
 

@@ -6,6 +6,7 @@ import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 import io.quorate.replica.storage.StatesContract;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ class RocksStatesTest extends StatesContract {
         Files.createDirectories(first);
         Files.write(first.resolve("MANIFEST-000001"), new byte[10]);
         States states = states("new");
-        try (StateDirectories shelf = StateDirectories.open(states.disk(), states.stores())) {
+        try (StateDirectories shelf =
+                StateDirectories.open(states.disk(), states.stores(), StateKind.KEY_VALUE)) {
             assertEquals(0, shelf.durableApplied().index());
         }
     }

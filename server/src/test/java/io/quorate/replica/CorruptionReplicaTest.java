@@ -75,7 +75,7 @@ class CorruptionReplicaTest {
     }
 
     private static ReplicaCluster cluster(int size, DigestLimits digests) {
-        ReplicaLimits limits = ReplicaLimits.defaults().with(digests);
+        ReplicaLimits limits = TestLimits.with(ReplicaLimits.defaults(), digests);
         var cluster = new ReplicaCluster(size, limits, CorruptionReplicaTest::engine);
         cluster.upgradeVersion();
         cluster.putUntilDone("first", "of all");
@@ -174,7 +174,7 @@ class CorruptionReplicaTest {
     /** Its log keeps growing until a replacement state arrives. */
     @Test
     void aQuarantinedMemberCountsInEveryQuorum() {
-        ReplicaLimits limits = ReplicaLimits.defaults().with(COMPARING);
+        ReplicaLimits limits = TestLimits.with(ReplicaLimits.defaults(), COMPARING);
         var cluster = new ReplicaCluster(3, limits, CorruptionReplicaTest::smallEngine);
         cluster.putUntilDone("first", "of all");
         ReplicaMember wrong = follower(cluster);

@@ -34,9 +34,11 @@ final class DivergenceResolverTest {
 
     private void found(EngineKind kind) {
         ReplicaLimits limits =
-                ReplicaContract.flushingAt(5_000)
-                        .with(20_000, SnapshotReplicaTest.snapshots(200_000))
-                        .with(COMPARING);
+                TestLimits.with(
+                        ReplicaContract.flushingAt(5_000),
+                        20_000,
+                        SnapshotReplicaTest.snapshots(200_000),
+                        COMPARING);
         cluster = new ReplicaCluster(3, limits, HealthyLeaderTest.engines(kind));
     }
 

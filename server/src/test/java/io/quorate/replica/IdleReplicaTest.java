@@ -30,7 +30,8 @@ final class IdleReplicaTest {
         var digests =
                 new DigestLimits(
                         PERIOD_MILLIS * MILLISECOND, scrubBytesPerSecond, 300 * MILLISECOND);
-        return new ReplicaCluster(3, limits.with(digests), CorruptionReplicaTest::engine);
+        return new ReplicaCluster(
+                3, TestLimits.with(limits, digests), CorruptionReplicaTest::engine);
     }
 
     private static ReplicaCluster atRest(ReplicaCluster cluster) {
@@ -156,7 +157,7 @@ final class IdleReplicaTest {
     @Test
     void entriesBeyondATurnAreAppliedInTheNextOnes() {
         ReplicaCluster cluster =
-                atRest(cluster(new ReplicaLimits(1_000, 1, 1 << 20, 1_000, 1 << 20), 0));
+                atRest(cluster(TestLimits.bounded(1_000, 1, 1 << 20, 1_000, 1 << 20), 0));
         ReplicaMember leader = cluster.leader();
         RecordedWrite first = cluster.put(leader, "k", "0");
         for (int i = 1; i < 88; i++) cluster.put(leader, "k", "v" + i);

@@ -70,7 +70,8 @@ class JournalTrimmerTest {
 
     /** 400 entries of 1,000 bytes, over a tail of 20,000. */
     private List<Long> releasedWith(JournalTrimmer.SnapshotReceivers receivers, boolean hasRoom) {
-        ReplicaLimits limits = ReplicaLimits.defaults().with(20_000, SnapshotLimits.defaults());
+        ReplicaLimits limits =
+                TestLimits.with(ReplicaLimits.defaults(), 20_000, SnapshotLimits.defaults());
         var keeping = new JournalTrimmer(GroupId.FIRST, releases, _ -> {}, limits, receivers);
         keeping.spaceChanged(hasRoom);
         for (int i = 1; i <= 400; i++) {

@@ -450,7 +450,7 @@ abstract class ReplicaContract {
 
     static ReplicaLimits flushingAt(long bytes) {
         ReplicaLimits usual = ReplicaLimits.defaults();
-        return new ReplicaLimits(
+        return TestLimits.bounded(
                 usual.requestsMax(),
                 usual.applyEntriesMax(),
                 usual.applyBytesMax(),

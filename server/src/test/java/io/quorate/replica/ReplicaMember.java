@@ -33,11 +33,13 @@ import io.quorate.replica.snapshot.SnapshotResult;
 import io.quorate.replica.storage.ManualTaskRunner;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 import io.quorate.replica.storage.StateWorker;
 import io.quorate.replica.storage.StoreFactory;
 import io.quorate.replica.watch.ManualWatchPorts;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
+import io.quorate.replica.watch.WatchShares;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,7 +108,7 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
         isQuarantined = false;
         try {
             journal = Journal.open(disk, JOURNAL);
-            directories = StateDirectories.open(states, stores());
+            directories = StateDirectories.open(states, stores(), StateKind.KEY_VALUE);
             steps = new ManualTaskRunner();
             var work = new StateWorker(directories, steps, this::deliver);
             state = new KeyValueMachine(directories.live());
@@ -114,8 +116,13 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
                     journal.recovered(group, state.applied())
                             .withMembers(state.members().orElse(first));
             quotas = NodeQuotas.of(limits, 256);
-            watches = new WatchHub(state, new ManualWatchPorts(), WatchLimits.defaults());
-            var ports = new ReplicaPorts(this, outbox, work, work, work, work, this, watches);
+            watches =
+                    new WatchHub(
+                            state,
+                            new ManualWatchPorts(),
+                            WatchLimits.defaults(),
+                            WatchShares.of(WatchLimits.defaults()));
+            var ports = new ReplicaPorts(this, outbox, work, work, this, watches);
             Engine engine = engines.apply(recovered);
             replica = new Replica(id, group, engine, state, ports, limits, quotas);
             isUp = true;

@@ -63,7 +63,9 @@ class SnapshotReplicaTest {
     static ReplicaCluster cluster(long bytesPerSecond) {
         ReplicaLimits limits = ReplicaContract.flushingAt(5_000);
         return new ReplicaCluster(
-                3, limits.with(TAIL_BYTES, snapshots(bytesPerSecond)), SnapshotReplicaTest::engine);
+                3,
+                TestLimits.with(limits, TAIL_BYTES, snapshots(bytesPerSecond)),
+                SnapshotReplicaTest::engine);
     }
 
     /** A follower stops; the others write until their journals leave it behind. */
@@ -212,7 +214,8 @@ class SnapshotReplicaTest {
                 new ReplicaCluster(
                         3,
                         id ->
-                                usual.with(
+                                TestLimits.with(
+                                        usual,
                                         id.equals(keeper) ? 1 << 20 : TAIL_BYTES,
                                         snapshots(1 << 20)),
                         SnapshotReplicaTest::engine);

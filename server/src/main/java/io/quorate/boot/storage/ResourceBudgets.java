@@ -40,13 +40,11 @@ public record ResourceBudgets(
 
     static ResourceBudgets of(KvdConfig config, MemoryBudget memory) {
         KvdConfig.Storage storage = config.storage();
-        SnapshotLimits snapshots =
-                SnapshotLimits.defaults().withBytesPerSecond(storage.snapshotBytesPerSecond());
+        SnapshotLimits snapshots = SnapshotLimits.atRate(storage.snapshotBytesPerSecond());
+        DigestLimits digests = DigestLimits.defaults(storage.scrubBytesPerSecond());
         ReplicaLimits limits =
-                ReplicaLimits.defaults()
-                        .with(storage.journalTailBytes(), snapshots)
-                        .with(DigestLimits.defaults(storage.scrubBytesPerSecond()))
-                        .withRetention(storage.historyKeep());
+                ReplicaLimits.of(
+                        storage.journalTailBytes(), snapshots, digests, storage.historyKeep());
         var descriptors = FileDescriptorBudget.ofProcess();
         var shares =
                 new GroupBudgets(

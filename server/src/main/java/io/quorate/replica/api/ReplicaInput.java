@@ -12,6 +12,7 @@ import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.digest.DigestScan;
+import io.quorate.replica.digest.DigestStatus;
 import io.quorate.replica.digest.ScrubReads;
 import io.quorate.replica.history.PurgePageResult;
 import io.quorate.replica.journal.SegmentBacklog;
@@ -21,6 +22,7 @@ import io.quorate.replica.watch.WatchSignal;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BiConsumer;
 
 /**
  * An input that reaches a replica between two turns: a client request, a peer's message, a tick or
@@ -236,8 +238,11 @@ public sealed interface ReplicaInput {
     /** A scrub of the store made progress. */
     record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ForGroup {}
 
-    /** A request to check that the members' states are equal, by a new digest comparison. */
-    record CheckDigests(DigestCallback callback) implements ForGroup {}
+    /**
+     * A request to compare the members' state digests. The replica calls back once, on its loop:
+     * after the comparison, or at once if it cannot wait for one.
+     */
+    record CheckDigests(BiConsumer<DigestStatus, ReplicaPosition> callback) implements ForGroup {}
 
     /** The store read a page of the history that is to be purged. */
     record HistoryRead(PurgePageResult read) implements ForGroup {}

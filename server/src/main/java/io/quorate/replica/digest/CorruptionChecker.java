@@ -202,13 +202,7 @@ public final class CorruptionChecker implements Timed {
 
     /** The current status. */
     public DigestStatus status() {
-        return new DigestStatus(
-                state.digestReports(),
-                state.digestVerdict(),
-                isHealthy(),
-                state.applied().index(),
-                state.digest(),
-                scrubber.bytes());
+        return new DigestStatus(state.digestReports(), state.digestVerdict(), isHealthy());
     }
 
     /** The bytes that the current scrub has read; 0 if there is none. */

@@ -12,13 +12,8 @@ package io.quorate.replica.history;
 public record HistoryLimits(
         HistoryRetention retention, int pageRows, long pageNanos, int rangeRows) {
 
-    /** Keeps all history; purges about 50,000 changes a second, in sub-millisecond batches. */
-    public static HistoryLimits defaults() {
-        return new HistoryLimits(new HistoryRetention.Forever(), 256, 5_000_000, 1 << 14);
-    }
-
-    /** The same limits with another retention. */
-    public HistoryLimits withRetention(HistoryRetention other) {
-        return new HistoryLimits(other, pageRows, pageNanos, rangeRows);
+    /** Limits that purge about 50,000 changes a second, in sub-millisecond batches. */
+    public static HistoryLimits of(HistoryRetention retention) {
+        return new HistoryLimits(retention, 256, 5_000_000, 1 << 14);
     }
 }

@@ -7,6 +7,8 @@ import io.quorate.core.state.mvcc.PurgePage;
 import io.quorate.core.state.mvcc.PurgeRange;
 import io.quorate.core.state.row.ChangeId;
 
+import java.util.function.Consumer;
+
 /**
  * Purges the rows of compacted history step by step. It reads a page off the event loop, deletes
  * its rows on the loop in a small batch, and then pauses for other work. After a crash or a
@@ -17,7 +19,7 @@ import io.quorate.core.state.row.ChangeId;
 public final class HistoryPurger implements Timed {
 
     private final KeyValueMachine state;
-    private final HistoryReads reads;
+    private final Consumer<PurgePageRequest> reads;
     private final HistoryLimits limits;
 
     private long installs;
@@ -29,7 +31,11 @@ public final class HistoryPurger implements Timed {
     private long notBeforeNanos = Long.MIN_VALUE;
     private long rows;
 
-    public HistoryPurger(KeyValueMachine state, HistoryReads reads, HistoryLimits limits) {
+    /**
+     * @param reads reads a page off the loop; its result comes back to {@link #onPageRead}
+     */
+    public HistoryPurger(
+            KeyValueMachine state, Consumer<PurgePageRequest> reads, HistoryLimits limits) {
         this.state = state;
         this.reads = reads;
         this.limits = limits;
@@ -46,7 +52,7 @@ public final class HistoryPurger implements Timed {
         if (!hasWork() || nowNanos < notBeforeNanos) return;
         isReading = true;
         notBeforeNanos = nowNanos + limits.pageNanos();
-        reads.read(new PurgePageRequest(installs, state.view(), next, limits.pageRows()));
+        reads.accept(new PurgePageRequest(installs, state.view(), next, limits.pageRows()));
     }
 
     @Override

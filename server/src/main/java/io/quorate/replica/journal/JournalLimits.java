@@ -21,14 +21,6 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
     }
 
     /**
-     * Segments of 64 MiB, which last some seconds under full load. Batches of 8 MiB, which hold the
-     * largest command, and a follower's whole window of appends.
-     */
-    public static JournalLimits defaults() {
-        return new JournalLimits(64 << 20, 8 << 20);
-    }
-
-    /**
      * The bytes reserved at the end of each segment for the journal's checkpoints. They let old
      * segments be deleted even if the disk is too full for a new one. About twenty checkpoints fit,
      * with the most groups and the longest names.

@@ -6,6 +6,7 @@ import io.quorate.core.engine.Members;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Keeps a node that lost its disk from taking part in its cluster. A node with a new data directory
@@ -24,19 +25,9 @@ import java.util.TreeSet;
  */
 public final class LostDiskGuard {
 
-    /** Acts on the status of the data directory, and stores it durably. */
-    public interface Owner {
-
-        /**
-         * Persists the status of the data directory; on a full disk, only later. A node that
-         * restarts before then begins with the earlier status, and asks the members again.
-         */
-        void statusChanged(DataDirStatus status);
-    }
-
     private final NodeId self;
     private final long timeoutNanos;
-    private final Owner owner;
+    private final Consumer<DataDirStatus> onChange;
     private final Set<NodeId> acceptedBy = new TreeSet<>();
     private Members members;
     private DataDirStatus status;
@@ -47,14 +38,20 @@ public final class LostDiskGuard {
      * @param members the members that the node knows when it starts; empty if it waits to be added
      * @param timeoutNanos how long the node waits for silent members after another member has
      *     accepted it
+     * @param onChange acts on each new status, and stores it; on a full disk, only later. A node
+     *     that restarts before then asks the members again
      */
     public LostDiskGuard(
-            NodeId self, DataDirStatus status, Members members, long timeoutNanos, Owner owner) {
+            NodeId self,
+            DataDirStatus status,
+            Members members,
+            long timeoutNanos,
+            Consumer<DataDirStatus> onChange) {
         this.self = self;
         this.status = status;
         this.members = members;
         this.timeoutNanos = timeoutNanos;
-        this.owner = owner;
+        this.onChange = onChange;
         confirmIfAllAccepted();
     }
 
@@ -132,6 +129,6 @@ public final class LostDiskGuard {
 
     private void setStatus(DataDirStatus next) {
         status = next;
-        owner.statusChanged(next);
+        onChange.accept(next);
     }
 }

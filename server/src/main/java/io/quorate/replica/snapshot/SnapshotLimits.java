@@ -29,12 +29,17 @@ public record SnapshotLimits(
         long retentionNanos,
         int corruptFilesMax) {
 
-    /** Chunks of 256 KiB, four at a time, 64 MiB a second. */
+    /** The usual limits, at 64 MiB a second. */
     public static SnapshotLimits defaults() {
+        return atRate(64L << 20);
+    }
+
+    /** The usual limits at a given rate: chunks of 256 KiB, four at a time. */
+    public static SnapshotLimits atRate(long bytesPerSecond) {
         return new SnapshotLimits(
                 256 << 10,
                 4,
-                64L << 20,
+                bytesPerSecond,
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1),
                 TimeUnit.SECONDS.toNanos(2),
@@ -46,19 +51,5 @@ public record SnapshotLimits(
     /** Creates a rate limiter for sending snapshots. */
     public ByteRateLimiter newRate() {
         return new ByteRateLimiter(bytesPerSecond, chunkBytes);
-    }
-
-    /** The same limits with another rate. */
-    public SnapshotLimits withBytesPerSecond(long bytes) {
-        return new SnapshotLimits(
-                chunkBytes,
-                windowChunks,
-                bytes,
-                offerNanos,
-                requestNanos,
-                stallNanos,
-                silenceNanos,
-                retentionNanos,
-                corruptFilesMax);
     }
 }

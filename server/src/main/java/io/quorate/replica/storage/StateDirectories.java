@@ -52,14 +52,9 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
-     * Opens the live state, or begins one if there is none, and deletes what a restart does not
-     * need. Parts of an incoming snapshot stay. {@link #begin} checks which are still useful.
+     * Opens or creates the live state, and deletes what a restart does not need. Parts of an
+     * incoming snapshot stay; {@link #begin} checks which are still useful.
      */
-    public static StateDirectories open(StateDisk disk, StoreFactory stores) throws IOException {
-        return open(disk, stores, StateKind.KEY_VALUE);
-    }
-
-    /** Opens or creates the live state, of any kind, and deletes what a restart does not need. */
     public static StateDirectories open(StateDisk disk, StoreFactory stores, StateKind kind)
             throws IOException {
         long highest = 0;

@@ -5,7 +5,6 @@ import io.quorate.core.state.digest.DigestScan;
 import io.quorate.replica.api.Flusher;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.digest.ScrubReads;
-import io.quorate.replica.history.HistoryReads;
 import io.quorate.replica.history.PurgePageRequest;
 import io.quorate.replica.journal.DiskFullException;
 import io.quorate.replica.snapshot.Manifest;
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
  * <p>A failure to install another member's snapshot is reported to the replica as a result. If work
  * on this node's own state fails, the task throws, and its runner must handle the failure.
  */
-public final class StateWorker implements SnapshotPort, Flusher, ScrubReads, HistoryReads {
+public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
 
     /** The kind of I/O that a task waits for. The simulator derives the task's duration from it. */
     public enum Cost {
@@ -119,7 +118,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads, His
         }
     }
 
-    @Override
+    /** Reads a page of compacted history, for the replica to purge. */
     public void read(PurgePageRequest work) {
         runner.post(Cost.BLOCK, () -> inputs.accept(new ReplicaInput.HistoryRead(work.read())));
     }

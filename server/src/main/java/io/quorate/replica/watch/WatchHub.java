@@ -58,12 +58,7 @@ public final class WatchHub {
     private boolean isStopping;
     private boolean isQuarantined;
 
-    /** Creates a hub for the changes of a state machine on the same loop. */
-    public WatchHub(KeyValueMachine state, WatchPorts ports, WatchLimits limits) {
-        this(state, ports, limits, WatchShares.of(limits));
-    }
-
-    /** Creates a hub for one of several groups that share the node's watch limits. */
+    /** Creates the hub of one group, on the loop that owns its state machine. */
     public WatchHub(
             KeyValueMachine state, WatchPorts ports, WatchLimits limits, WatchShares shares) {
         this.state = state;

@@ -26,6 +26,9 @@ import java.util.concurrent.Semaphore;
  */
 final class JournalBenchmark {
 
+    /** Segments of 64 MiB, which last some seconds under full load, and batches of 8 MiB. */
+    private static final JournalLimits LIMITS = new JournalLimits(64 << 20, 8 << 20);
+
     private static final GroupId G1 = new GroupId(1);
     private static final int PAYLOAD_BYTES = 256;
 
@@ -42,7 +45,7 @@ final class JournalBenchmark {
     private static void stage(Path parent, int entriesOfABatch) throws Exception {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         Path directory = Files.createTempDirectory(parent, "stage");
-        try (Journal journal = Journal.open(FileDisk.open(directory), JournalLimits.defaults())) {
+        try (Journal journal = Journal.open(FileDisk.open(directory), LIMITS)) {
             int batches = 400_000 / entriesOfABatch;
             long index = 1;
             long staging = 0;
@@ -76,7 +79,7 @@ final class JournalBenchmark {
         var listener = new CountingListener(room);
         try (var thread =
                 new JournalThread(
-                                Journal.open(FileDisk.open(directory), JournalLimits.defaults()),
+                                Journal.open(FileDisk.open(directory), LIMITS),
                                 new DiskReserve(() -> Long.MAX_VALUE),
                                 listener)
                         .start()) {

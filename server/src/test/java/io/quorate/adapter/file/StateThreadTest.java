@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 import io.quorate.replica.storage.StateWorker;
 
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,11 @@ class StateThreadTest {
 
     StateThreadTest() throws IOException {
         var disk = new MemoryStates(1);
-        states = new StateThread(StateDirectories.open(disk, disk), _ -> {}, failures::add);
+        states =
+                new StateThread(
+                        StateDirectories.open(disk, disk, StateKind.KEY_VALUE),
+                        _ -> {},
+                        failures::add);
     }
 
     /** A long task whose caller is gone when it ends. */

@@ -41,10 +41,12 @@ import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.storage.ManualTaskRunner;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 import io.quorate.replica.storage.StateWorker;
 import io.quorate.replica.watch.ManualWatchPorts;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
+import io.quorate.replica.watch.WatchShares;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -183,19 +185,24 @@ class NodeLoopTest {
 
     private static Replica replica(Engine engine, NodeLoop node) throws IOException {
         var states = new MemoryStates(1);
-        StateDirectories shelf = StateDirectories.open(states, states);
+        StateDirectories shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE);
         var work = new StateWorker(shelf, new ManualTaskRunner(), node::postAll);
         var unreached = new Unreached();
         var state = new KeyValueMachine(shelf.live());
-        var watches = new WatchHub(state, new ManualWatchPorts(), WatchLimits.defaults());
+        var watches =
+                new WatchHub(
+                        state,
+                        new ManualWatchPorts(),
+                        WatchLimits.defaults(),
+                        WatchShares.of(WatchLimits.defaults()));
         return new Replica(
                 new NodeId("n1"),
                 GroupId.FIRST,
                 engine,
                 state,
-                new ReplicaPorts(unreached, unreached, work, work, work, work, unreached, watches),
+                new ReplicaPorts(unreached, unreached, work, work, unreached, watches),
                 ReplicaLimits.defaults(),
-                NodeQuotas.of(ReplicaLimits.defaults()));
+                NodeQuotas.of(ReplicaLimits.defaults(), Integer.MAX_VALUE));
     }
 
     /** A page that was read, a snapshot that was taken: whoever wanted it is gone. */

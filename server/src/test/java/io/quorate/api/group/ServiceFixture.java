@@ -19,6 +19,7 @@ import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 import io.quorate.replica.watch.WatchPageTask;
 import io.quorate.replica.watch.WatchPorts;
+import io.quorate.replica.watch.WatchShares;
 import io.quorate.replica.watch.WatchSignal;
 
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,12 @@ public final class ServiceFixture {
 
     public final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     public final FakeReplica turns = new FakeReplica();
-    public final WatchHub watches = new WatchHub(state, new Ports(), WatchLimits.defaults());
+    public final WatchHub watches =
+            new WatchHub(
+                    state,
+                    new Ports(),
+                    WatchLimits.defaults(),
+                    WatchShares.of(WatchLimits.defaults()));
     public final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     public final ResponseHeaders headers =
             new ResponseHeaders(TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""));

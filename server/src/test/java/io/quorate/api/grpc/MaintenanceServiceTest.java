@@ -35,6 +35,7 @@ import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotFile;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
 import io.quorate.v1.KeyspaceRoute;
@@ -77,7 +78,7 @@ final class MaintenanceServiceTest {
     @BeforeEach
     void start() throws IOException {
 
-        shelf = StateDirectories.open(states, states);
+        shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE);
         state = new KeyValueMachine(shelf.live());
         for (int i = 0; i < VALUES; i++) put("key-" + i, new byte[MIB - 1_000]);
         var identity = TestNodeInfo.of(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
@@ -144,7 +145,7 @@ final class MaintenanceServiceTest {
     void aMemberWithoutDataDoesNotBlameItsDisk() throws IOException {
         shelf.close();
         states = new MemoryStates(2);
-        shelf = StateDirectories.open(states, states);
+        shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE);
 
         Status refusal = takeSnapshot().failure.orElseThrow();
 

@@ -24,6 +24,7 @@ import io.quorate.peer.TestNodeInfo;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorReason;
@@ -59,7 +60,7 @@ final class PipelineStreamTest {
     @BeforeEach
     void start() throws IOException {
         var states = new MemoryStates(1);
-        shelf = StateDirectories.open(states, states);
+        shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE);
         state = new KeyValueMachine(shelf.live());
         turns.drive(state);
         var headers =

@@ -39,6 +39,7 @@ import io.quorate.core.state.table.InitialState;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -282,7 +283,9 @@ class BackupRestorerTest {
     private StateDirectories shelf(String name) throws IOException {
         Path store = directory.resolve(name);
         return StateDirectories.open(
-                FileStateDisk.open(store), new RocksStores(store, RocksLimits.DEFAULT));
+                FileStateDisk.open(store),
+                new RocksStores(store, RocksLimits.DEFAULT),
+                StateKind.KEY_VALUE);
     }
 
     private static void apply(KeyValueMachine state, Command command) {

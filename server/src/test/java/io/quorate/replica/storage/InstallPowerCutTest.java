@@ -32,7 +32,7 @@ class InstallPowerCutTest {
     private static SourceState donor() {
         try {
             var states = new MemoryStates(1);
-            return new SourceState(StateDirectories.open(states, states))
+            return new SourceState(StateDirectories.open(states, states, StateKind.KEY_VALUE))
                     .puts("x", 20)
                     .puts("new", 40);
         } catch (IOException e) {
@@ -56,7 +56,7 @@ class InstallPowerCutTest {
 
     private static MemoryStates begun(long seed) throws Exception {
         var states = new MemoryStates(seed);
-        try (StateDirectories shelf = StateDirectories.open(states, states)) {
+        try (StateDirectories shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE)) {
             new SourceState(shelf).puts("old", 10);
             assertTrue(shelf.flush());
         }
@@ -66,7 +66,7 @@ class InstallPowerCutTest {
     private Came installUntilPowerIsCut(MemoryStates states) throws Exception {
         Came came = Came.NOT_INSTALLED;
         try {
-            StateDirectories shelf = StateDirectories.open(states, states);
+            StateDirectories shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE);
             donor.sendTo(manifest, shelf);
             assertEquals(Optional.empty(), shelf.finish(manifest.id()));
             shelf.install(manifest.id());
@@ -114,7 +114,7 @@ class InstallPowerCutTest {
                 Came came = installUntilPowerIsCut(states);
                 states.cutPowerAt(states.operations() + step);
                 try {
-                    StateDirectories.open(states, states);
+                    StateDirectories.open(states, states, StateKind.KEY_VALUE);
                 } catch (MemoryDisk.PowerCut expected) {
                     // Or the restart was quicker.
                 }
@@ -127,7 +127,7 @@ class InstallPowerCutTest {
     private static void cutPowerInRestart(MemoryStates states, long cut) throws Exception {
         states.cutPowerAt(states.operations() + 1 + cut % 4);
         try {
-            StateDirectories.open(states, states);
+            StateDirectories.open(states, states, StateKind.KEY_VALUE);
         } catch (MemoryDisk.PowerCut again) {
             states.losePower(Surviving.values()[(int) (cut % Surviving.values().length)]);
             return;
@@ -136,7 +136,7 @@ class InstallPowerCutTest {
     }
 
     private void check(MemoryStates states, Came came, String where) throws Exception {
-        StateDirectories shelf = StateDirectories.open(states, states);
+        StateDirectories shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE);
         var state = new KeyValueMachine(shelf.live());
         Optional<Bytes> old = SourceState.get(state, "old3");
         Optional<Bytes> installed = SourceState.get(state, "new3");

@@ -22,10 +22,11 @@ final class ReusableFilesTest {
     void aRestartWhileTheLiveStateIsHashedLosesNoReceivedData() throws Exception {
         var sending = new MemoryStates(1);
         var receiving = new MemoryStates(2);
-        try (StateDirectories from = StateDirectories.open(sending, sending)) {
+        try (StateDirectories from = StateDirectories.open(sending, sending, StateKind.KEY_VALUE)) {
             var donor = new SourceState(from).puts("a", 200);
             Manifest manifest = from.takeSnapshot().orElseThrow();
-            try (StateDirectories to = StateDirectories.open(receiving, receiving)) {
+            try (StateDirectories to =
+                    StateDirectories.open(receiving, receiving, StateKind.KEY_VALUE)) {
                 donor.sendTo(manifest, to);
             }
             List<Long> held =
@@ -38,7 +39,8 @@ final class ReusableFilesTest {
                     .delete(IncomingSnapshot.name(manifest.files().get(lacking)));
             leave(receiving, coming, "unread");
             leave(receiving, StateNames.state(1), "000004.sst");
-            try (StateDirectories to = StateDirectories.open(receiving, receiving)) {
+            try (StateDirectories to =
+                    StateDirectories.open(receiving, receiving, StateKind.KEY_VALUE)) {
                 assertEquals(held, to.begin(manifest));
             }
         }

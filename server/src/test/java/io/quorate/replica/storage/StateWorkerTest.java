@@ -21,7 +21,7 @@ final class StateWorkerTest {
         var states = new MemoryStates(1);
         var steps = new ManualTaskRunner();
         List<ReplicaInput> responses = new ArrayList<>();
-        try (var shelf = StateDirectories.open(states, states)) {
+        try (var shelf = StateDirectories.open(states, states, StateKind.KEY_VALUE)) {
             var state = new KeyValueMachine(shelf.live());
             state.apply(List.of(Entry.noOp(1, 1)));
             shelf.flush();

@@ -36,7 +36,7 @@ public abstract class StatesContract {
 
     StateDirectories open(String name) throws IOException {
         States states = states(name);
-        return StateDirectories.open(states.disk(), states.stores());
+        return StateDirectories.open(states.disk(), states.stores(), StateKind.KEY_VALUE);
     }
 
     private List<String> names(String name) throws IOException {
@@ -84,7 +84,8 @@ public abstract class StatesContract {
     public void aSnapshotIsLabelledWithWhatTheCopyHolds() throws Exception {
         States states = states("from");
         var race = new RacingStoreFactory(states.stores());
-        try (StateDirectories from = StateDirectories.open(states.disk(), race);
+        try (StateDirectories from =
+                        StateDirectories.open(states.disk(), race, StateKind.KEY_VALUE);
                 StateDirectories to = open("to")) {
             var source = new SourceState(from).puts("a", 50);
             race.meanwhile = () -> source.puts("late", 5);
@@ -103,7 +104,8 @@ public abstract class StatesContract {
         States states = states("from");
         var race = new RacingStoreFactory(states.stores());
         race.isReadable = false;
-        try (StateDirectories from = StateDirectories.open(states.disk(), race)) {
+        try (StateDirectories from =
+                StateDirectories.open(states.disk(), race, StateKind.KEY_VALUE)) {
             new SourceState(from).puts("a", 5);
             assertThrows(IOException.class, from::takeSnapshot);
         }

@@ -100,7 +100,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
                 new LatestCache(swarm.cacheBytes()),
                 log,
                 WatchShares.of(swarm.watches()),
-                NodeQuotas.of(swarm.limits()));
+                NodeQuotas.of(swarm.limits(), Integer.MAX_VALUE));
     }
 
     private Directory roster() {

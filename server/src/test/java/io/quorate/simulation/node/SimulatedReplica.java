@@ -110,9 +110,7 @@ public final class SimulatedReplica
                         shelf,
                         _ -> {},
                         () -> world.hit(Situation.JOURNAL_COMPACTED));
-        var ports =
-                new ReplicaPorts(
-                        journal, this, this::flushStore, states, states, states, this, watches);
+        var ports = new ReplicaPorts(journal, this, this::flushStore, states, this, watches);
         replica =
                 new Replica(
                         host.id(),
