@@ -9,28 +9,18 @@ import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.CorruptionChecker;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Admission control: decides which client requests this node accepts, and how it refuses the others
  * on overload, a full disk, corruption or shutdown.
  */
 final class AdmissionControl {
-
-    /** The decision on a change of the membership. */
-    sealed interface Decision {
-
-        /** The membership change is admitted, and the consensus engine may attempt it. */
-        record Admitted(TargetMembership target) implements Decision {}
-
-        /** The change is refused. */
-        record Refused(Failure why) implements Decision {}
-    }
 
     private final EngineView engineView;
     private final LeaderHealth leaderHealth;
@@ -120,24 +110,25 @@ final class AdmissionControl {
     }
 
     /**
-     * Admits or refuses a membership change. Diverged replicas do not block a change, because only
-     * the operator can tell which member to remove.
+     * Starts a membership change, or refuses it. Diverged replicas do not block a change, because
+     * only the operator can tell which member to remove.
      */
-    Decision admit(MembershipChange change) {
+    void admit(ReplicaInput.Change request, Consumer<TargetMembership> start) {
         Optional<Failure> error = whyNotLead().or(this::whyNotPropose);
-        if (error.isPresent()) return new Decision.Refused(error.get());
-        return switch (change.from(engineView.members())) {
+        if (error.isPresent()) {
+            request.refuse(error.get());
+            return;
+        }
+        switch (request.change().from(engineView.members())) {
             case MembershipChange.Result.Invalid(Refusal refusal) ->
-                    new Decision.Refused(notLeader().orElse(Failure.of(refusal)));
-            case MembershipChange.Result.Valid(TargetMembership target)
-                    when couldPlaceRingOnNewcomer(target) || takesVotesTooEarly(target) ->
-                    new Decision.Refused(notLeader().orElse(new Failure.ChangeInProgress()));
-            case MembershipChange.Result.Valid(TargetMembership target) ->
-                    corruptionChecker.allows(target)
-                            ? new Decision.Admitted(target)
-                            : new Decision.Refused(
-                                    notLeader().orElse(new Failure.WouldLoseHealthyMajority()));
-        };
+                    refuseOrRedirect(request, Failure.of(refusal));
+            case MembershipChange.Result.Valid(TargetMembership target) -> {
+                if (couldPlaceRingOnNewcomer(target) || takesVotesTooEarly(target))
+                    refuseOrRedirect(request, new Failure.ChangeInProgress());
+                else if (corruptionChecker.allows(target)) start.accept(target);
+                else refuseOrRedirect(request, new Failure.WouldLoseHealthyMajority());
+            }
+        }
     }
 
     /** Whether the change is a site switchover that members of older releases could not decode. */
@@ -161,12 +152,11 @@ final class AdmissionControl {
     }
 
     /**
-     * A NotLeader failure, unless this node leads. It takes precedence over other failures, because
-     * a follower's view of the membership may be stale.
+     * Refuses a request that needs the leader. A follower names the leader in place of the given
+     * reason, because its view of the membership may be stale.
      */
-    Optional<Failure> notLeader() {
-        if (engineView.leads()) return Optional.empty();
-        return Optional.of(new Failure.NotLeader(engineView.leader()));
+    private void refuseOrRedirect(ReplicaInput.Request request, Failure why) {
+        request.refuse(engineView.leads() ? why : new Failure.NotLeader(engineView.leader()));
     }
 
     /**
@@ -174,20 +164,16 @@ final class AdmissionControl {
      * node leads, the failure names that leader, so that the client does not keep retrying here.
      */
     void refuse(ReplicaInput.Request request) {
+        boolean needsLeader =
+                switch (request) {
+                    case ReplicaInput.Write _, ReplicaInput.Change _, ReplicaInput.Transfer _ ->
+                            true;
+                    case ReplicaInput.Read read ->
+                            read.level() == ReplicaInput.ReadLevel.LINEARIZABLE;
+                    case ReplicaInput.ReadRequest _, ReplicaInput.RingCall _ -> false;
+                };
         Failure overloaded = new Failure.Overloaded("mailbox");
-        Failure atLeader = notLeader().orElse(overloaded);
-        switch (request) {
-            case ReplicaInput.Write write -> write.callback().failed(atLeader);
-            case ReplicaInput.Change change -> change.callback().failed(atLeader);
-            case ReplicaInput.Transfer transfer -> transfer.callback().failed(atLeader);
-            case ReplicaInput.Read(ReplicaInput.ReadLevel level, ReadCallback callback) -> {
-                switch (level) {
-                    case LINEARIZABLE -> callback.failed(atLeader);
-                    case EVENTUAL -> callback.failed(overloaded);
-                }
-            }
-            case ReplicaInput.RingCall call -> call.refuse(overloaded);
-            case ReplicaInput.ReadRequest read -> read.callback().failed(overloaded);
-        }
+        if (needsLeader) refuseOrRedirect(request, overloaded);
+        else request.refuse(overloaded);
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -31,11 +32,6 @@ final class Applier {
 
     /** The delay before a batch is retried on a stalled store. */
     private static final long STALL_NANOS = 5_000_000;
-
-    /** Receives each applied entry, in order. */
-    interface Listener {
-        void applied(Entry entry, Outcome outcome);
-    }
 
     private final KeyValueMachine state;
     private final ReplicaLimits limits;
@@ -117,7 +113,7 @@ final class Applier {
      *
      * @return how many entries were applied, or empty if the store is stalled
      */
-    Optional<Integer> applyBatch(long nowNanos, Listener listener) {
+    Optional<Integer> applyBatch(long nowNanos, BiConsumer<Entry, Outcome> onApplied) {
         List<Entry> batch = nextBatch();
         Optional<List<Outcome>> outcomes = state.apply(batch);
         if (outcomes.isEmpty()) return Optional.empty();
@@ -126,7 +122,7 @@ final class Applier {
         int count = outcomes.get().size();
         for (int i = 0; i < count; i++) {
             committed.poll();
-            listener.applied(batch.get(i), outcomes.get().get(i));
+            onApplied.accept(batch.get(i), outcomes.get().get(i));
         }
         if (committed.isEmpty()) delay.begin(nowNanos);
         return Optional.of(count);

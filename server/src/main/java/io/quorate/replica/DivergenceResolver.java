@@ -100,11 +100,8 @@ final class DivergenceResolver implements Timed {
 
     /** Whether a leadership transfer request chooses the state that resolves a divergence. */
     boolean isChoice(ReplicaInput.Transfer transfer) {
-        return isDiverged()
-                && canRecordChoice()
-                && transfer.to()
-                        .filter(to -> engineView.members().voters().contains(to))
-                        .isPresent();
+        if (!isDiverged() || !canRecordChoice()) return false;
+        return transfer.to().filter(engineView.members().voters()::contains).isPresent();
     }
 
     /**
@@ -146,7 +143,7 @@ final class DivergenceResolver implements Timed {
                 transferBackNanos.isEmpty() || nowNanos - transferBackNanos.getAsLong() >= 0;
         if (!isDue || chosenMember.equals(self) || !health.isHealthyPeer(chosenMember)) return;
         transferBackNanos = OptionalLong.of(nowNanos + TRANSFER_BACK_NANOS);
-        engine.accept(changes.internalTransfer(chosenMember));
+        engine.accept(changes.internalTransfer(state.chosenState()));
     }
 
     @Override

@@ -7,8 +7,6 @@ import io.quorate.replica.api.Flusher;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.journal.SegmentBacklog;
 
-import java.util.function.LongSupplier;
-
 /**
  * Log compaction: decides when to flush the state machine, and how much of the journal (write-ahead
  * log) to trim. An entry can be trimmed once it is durably applied here, and either no member needs
@@ -39,7 +37,7 @@ final class JournalTrimmer {
     private final Flusher flusher;
     private final ReplicaLimits limits;
     private final SnapshotReceivers receivers;
-    private final LongSupplier neededIndex;
+
     private final JournalTail tail;
 
     private long appliedBytesSinceFlush;
@@ -63,7 +61,7 @@ final class JournalTrimmer {
         this.flusher = flusher;
         this.limits = limits;
         this.receivers = receivers;
-        this.neededIndex = () -> hasSpace ? receivers.neededIndex() : Long.MAX_VALUE;
+
         this.tail = new JournalTail(limits.journalTailBytes());
     }
 
@@ -134,7 +132,8 @@ final class JournalTrimmer {
     }
 
     private void release() {
-        long behindTail = Math.min(tail.droppedIndex(), neededIndex.getAsLong());
+        long needed = hasSpace ? receivers.neededIndex() : Long.MAX_VALUE;
+        long behindTail = Math.min(tail.droppedIndex(), needed);
         long unneeded = Math.max(releasedByEngine, Math.max(behindTail, tail.expiredIndex()));
         long index = Math.min(durableApplied, unneeded);
         if (index <= releasedToJournal) return;

@@ -52,7 +52,7 @@ final class LeaderTasks implements Timed {
                 .due(nowNanos, logTime.at(nowNanos))
                 .map(CommandCodec::encode)
                 .ifPresent(command -> writes.enqueue(command, () -> {}));
-        if (logTime.isDue(nowNanos)) writes.enqueue(logTime.dueEntry(nowNanos, writes::internal));
+        logTime.due(nowNanos).ifPresent(command -> writes.enqueue(command, logTime::finished));
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.quorate.replica;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 
 import java.util.Optional;
@@ -18,15 +16,6 @@ import java.util.OptionalLong;
  * entry would trigger.
  */
 final class LogTimeProposer {
-
-    /** Makes a write that no client has requested. */
-    interface InternalWrites {
-
-        /**
-         * @param onDone called when the write is applied or its outcome is unknown
-         */
-        ReplicaInput.Write of(Bytes command, Runnable onDone);
-    }
 
     private final EngineView engineView;
     private final KeyValueMachine state;
@@ -59,27 +48,6 @@ final class LogTimeProposer {
         else time.reset();
     }
 
-    /**
-     * Refuses a time-dependent write if this node does not know the log time. The client must then
-     * retry later, or at another leader.
-     */
-    Optional<Failure> whyNotTimed(long nowNanos) {
-        return at(nowNanos).isPresent() ? Optional.empty() : Optional.of(notReady());
-    }
-
-    /** The failure that makes a client try again later, or at another leader. */
-    Failure notReady() {
-        return new Failure.NotLeader(otherLeader());
-    }
-
-    /**
-     * Creates the timestamp entry that precedes time-dependent commands. The log time must be
-     * known.
-     */
-    ReplicaInput.Write now(long nowNanos, InternalWrites internal) {
-        return internal.of(command(nowNanos), () -> {});
-    }
-
     /** Re-encodes a write for the cluster version, so that all members apply it the same way. */
     ReplicaInput.Write forClusterVersion(ReplicaInput.Write write) {
         if (!CommandCodec.hasNewerRules(write.command())) return write;
@@ -92,11 +60,8 @@ final class LogTimeProposer {
         return time.at(nowNanos);
     }
 
-    private Optional<NodeId> otherLeader() {
-        return engineView.leads() ? Optional.empty() : engineView.leader();
-    }
-
-    private Bytes command(long nowNanos) {
+    /** The command of a timestamp entry. The log time must be known. */
+    Bytes timestamp(long nowNanos) {
         long now = time.at(nowNanos).orElseThrow();
         return CommandCodec.encode(
                 state.clusterVersion() < 2
@@ -104,14 +69,7 @@ final class LogTimeProposer {
                         : new Command.ExpireLeases(now));
     }
 
-    /** Whether a deadline has passed, and no timestamp entry is in flight. */
-    boolean isDue(long nowNanos) {
-        return nanosUntilDue(nowNanos) <= 0;
-    }
-
-    /**
-     * How long until {@link #isDue}; the highest possible value if time alone cannot make it true.
-     */
+    /** How long until a timestamp entry is due; Long.MAX_VALUE if time alone makes none due. */
     long nanosUntilDue(long nowNanos) {
         OptionalLong now = time.at(nowNanos);
         if (isInFlight || now.isEmpty()) return Long.MAX_VALUE;
@@ -119,9 +77,15 @@ final class LogTimeProposer {
         return deadline.isPresent() ? deadline.getAsLong() - now.getAsLong() : Long.MAX_VALUE;
     }
 
-    /** Creates the timestamp entry for a passed deadline. Only one is in flight at a time. */
-    ReplicaInput.Write dueEntry(long nowNanos, InternalWrites internal) {
+    /** The timestamp command for a deadline that has passed, unless one is in flight. */
+    Optional<Bytes> due(long nowNanos) {
+        if (nanosUntilDue(nowNanos) > 0) return Optional.empty();
         isInFlight = true;
-        return internal.of(command(nowNanos), () -> isInFlight = false);
+        return Optional.of(timestamp(nowNanos));
+    }
+
+    /** The timestamp from {@link #due} was applied, or its outcome is unknown. */
+    void finished() {
+        isInFlight = false;
     }
 }

@@ -38,13 +38,8 @@ final class PendingChanges {
     }
 
     /** The engine's input for a leadership transfer that no caller waits for. */
-    Input internalTransfer() {
-        return new Input.TransferLeadership(++lastRequest, Optional.empty());
-    }
-
-    /** The engine's input for a leadership transfer to a given voter, which no caller waits for. */
-    Input internalTransfer(NodeId to) {
-        return new Input.TransferLeadership(++lastRequest, Optional.of(to));
+    Input internalTransfer(Optional<NodeId> to) {
+        return new Input.TransferLeadership(++lastRequest, to);
     }
 
     void done(long request, ReplicaPosition position, Optional<NodeId> leader) {

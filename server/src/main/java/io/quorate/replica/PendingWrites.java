@@ -24,6 +24,9 @@ final class PendingWrites {
     /** How long writes keep waiting after the leader steps down: enough for several elections. */
     static final long TIMEOUT_NANOS = 2_000_000_000L;
 
+    private static final Failure REPLACED =
+            new Failure.OutcomeUnknown("another leader has replaced its entry in the log");
+
     private record Waiting(long term, WriteCallback callback, long untilNanos) {
 
         Waiting until(long nanos) {
@@ -51,12 +54,7 @@ final class PendingWrites {
             WriteCallback callback = proposed.remove(request);
             Waiting replaced =
                     byIndex.put(index, new Waiting(first.term(), callback, Long.MAX_VALUE));
-            if (replaced != null) {
-                replaced.callback()
-                        .failed(
-                                new Failure.OutcomeUnknown(
-                                        "another leader has replaced its entry in the log"));
-            }
+            if (replaced != null) replaced.callback().failed(REPLACED);
             index++;
         }
     }
@@ -92,11 +90,8 @@ final class PendingWrites {
     private int end(Predicate<Waiting> which, Failure failure) {
         List<Waiting> ended = byIndex.values().stream().filter(which).toList();
         byIndex.values().removeIf(which);
-        dueNanos =
-                byIndex.values().stream()
-                        .mapToLong(Waiting::untilNanos)
-                        .min()
-                        .orElse(Long.MAX_VALUE);
+        dueNanos = Long.MAX_VALUE;
+        for (Waiting left : byIndex.values()) dueNanos = Math.min(dueNanos, left.untilNanos());
         for (Waiting waiting : ended) waiting.callback().failed(failure);
         return ended.size();
     }

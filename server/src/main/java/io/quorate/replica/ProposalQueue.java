@@ -98,9 +98,9 @@ final class ProposalQueue implements Timed {
         lockWaits.drain(List.of()).forEach(write -> write.callback().failed(why));
     }
 
-    /** Queues a write ahead of all other writes of this turn. */
-    void enqueueFirst(ReplicaInput.Write write) {
-        queued.addFirst(write);
+    /** Queues one of the replica's own commands ahead of all other writes of this turn. */
+    void enqueueFirst(Bytes command, Runnable onDone) {
+        queued.addFirst(internal(command, onDone));
     }
 
     /**
@@ -115,7 +115,7 @@ final class ProposalQueue implements Timed {
     /**
      * Wraps one of the replica's own commands as a write, which does not count as a client request.
      */
-    ReplicaInput.Write internal(Bytes command, Runnable onDone) {
+    private ReplicaInput.Write internal(Bytes command, Runnable onDone) {
         internal++;
         Runnable ended =
                 () -> {
@@ -185,14 +185,16 @@ final class ProposalQueue implements Timed {
     private List<ReplicaInput.Write> refuse(List<ReplicaInput.Write> writes, Failure why) {
         List<ReplicaInput.Write> left = new ArrayList<>();
         for (ReplicaInput.Write write : writes) {
-            if (why instanceof Failure.Overloaded && CommandCodec.endsTxn(write.command())) {
+            if (why instanceof Failure.Overloaded && CommandCodec.endsTxn(write.command()))
                 left.add(write);
-            } else {
-                observer.failed(why, 1);
-                write.callback().failed(why);
-            }
+            else fail(write, why);
         }
         return left;
+    }
+
+    private void fail(ReplicaInput.Write write, Failure why) {
+        observer.failed(why, 1);
+        write.callback().failed(why);
     }
 
     /**
@@ -205,8 +207,7 @@ final class ProposalQueue implements Timed {
         int timed = 0;
         for (ReplicaInput.Write write : writes) {
             boolean isTimed = CommandCodec.dependsOnTime(write.command());
-            Optional<Failure> error = isTimed ? logTime.whyNotTimed(nowNanos) : Optional.empty();
-            if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
+            Optional<Failure> error = isTimed ? whyNotTimed(nowNanos, write) : Optional.empty();
             if (error.isEmpty()) error = whyTooNew(write.command());
             if (error.isEmpty()) error = whyBeyondLimits(write.command());
             if (error.isEmpty()) error = FullDiskPolicy.whyNoBulkDelete(state, write.command());
@@ -214,8 +215,7 @@ final class ProposalQueue implements Timed {
                 error = reserve.get().whyNot(write.command(), size() + admitted.size() - renewals);
             if (!write.callback().mayPropose()) error = Optional.of(new Failure.OutOfOrder());
             if (error.isPresent()) {
-                observer.failed(error.get(), 1);
-                write.callback().failed(error.get());
+                fail(write, error.get());
             } else {
                 if (isTimed) timed += Math.max(1, CommandCodec.ttlPuts(write.command()));
                 if (reserve.isPresent() && reserve.get().isRenewal(write.command()))
@@ -224,9 +224,20 @@ final class ProposalQueue implements Timed {
             }
         }
         for (; timed > 0; timed -= TIMED_WRITES_MAX) {
-            admitted.addFirst(logTime.now(nowNanos, this::internal));
+            admitted.addFirst(internal(logTime.timestamp(nowNanos), () -> {}));
         }
         return admitted;
+    }
+
+    /** Refuses a time-dependent write while this node does not know the log time. */
+    private Optional<Failure> whyNotTimed(long nowNanos, ReplicaInput.Write write) {
+        return logTime.at(nowNanos).isEmpty() ? notReady() : whyNoLease(write.command());
+    }
+
+    /** The failure that makes a client try again later, or at another leader. */
+    private Optional<Failure> notReady() {
+        return Optional.of(
+                new Failure.NotLeader(engineView.leads() ? Optional.empty() : engineView.leader()));
     }
 
     private ReplicaInput.Write countedAsRenewal(ReplicaInput.Write write) {
@@ -246,7 +257,7 @@ final class ProposalQueue implements Timed {
                                 && CommandCodec.isAcrossGroups(command))
                         || (version < ClusterVersion.WITH_REVISION_SKIPS
                                 && CommandCodec.skipsRevisions(command));
-        return isTooNew ? Optional.of(logTime.notReady()) : Optional.empty();
+        return isTooNew ? notReady() : Optional.empty();
     }
 
     private Optional<Failure> whyBeyondLimits(Bytes command) {
@@ -264,13 +275,11 @@ final class ProposalQueue implements Timed {
         if (state.leasesAndClients() < leases.capacity()) return Optional.empty();
         Command request = CommandCodec.decode(command);
         long user = request instanceof Command.By by ? by.caller().user() : 0;
+        long all = state.leasesAndClients();
+        long own = state.leasesAndClientsOf(user);
         if (state.accounts().isEnabled()
-                && UserCounts.admits(
-                        state.leasesAndClients(),
-                        state.leasesAndClientsOf(user),
-                        1,
-                        leases.capacity(),
-                        RESERVE_FOR_OTHERS)) return Optional.empty();
+                && UserCounts.admits(all, own, 1, leases.capacity(), RESERVE_FOR_OTHERS))
+            return Optional.empty();
         boolean addsOne =
                 switch (request.withoutUser()) {
                     case Command.GrantLease _, Command.RegisterClient _ -> true;

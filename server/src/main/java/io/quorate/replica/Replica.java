@@ -18,7 +18,6 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
@@ -39,6 +38,7 @@ import io.quorate.replica.read.ReadQueue;
 import io.quorate.replica.read.ReadServer;
 import io.quorate.replica.read.SingleMemberReads;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.SnapshotEvent;
 import io.quorate.replica.snapshot.SnapshotMessage;
 
 import java.util.List;
@@ -126,7 +126,7 @@ public final class Replica implements GroupReplica {
         this.applier = new Applier(state, limits, applyDelay, reads::awaitsUnlock);
         this.snapshots =
                 new SnapshotCoordinator(
-                        group, ports, limits, quotas, engine, this.new SnapshotActions());
+                        ports.states(), limits.snapshots(), quotas, engine, new SnapshotActions());
         this.trimmer =
                 new JournalTrimmer(group, ports.journal(), ports.flusher(), limits, snapshots);
         this.corruptionChecker =
@@ -138,7 +138,7 @@ public final class Replica implements GroupReplica {
                         limits.digests(),
                         quotas.scrubs(),
                         quotas.scans(),
-                        this.new CorruptionActions());
+                        new CorruptionActions());
         this.admission =
                 new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker, state);
         this.health =
@@ -188,7 +188,7 @@ public final class Replica implements GroupReplica {
                 ports.watches().behind(),
                 snapshots.sending(),
                 snapshots.receiving(),
-                corruptionChecker.scrubBytes());
+                corruptionChecker.scrubber().bytes());
     }
 
     @Override
@@ -307,7 +307,7 @@ public final class Replica implements GroupReplica {
         }
         Optional<Failure> whyNotWrite = admission.whyNotWrite();
         if (whyNotWrite.isPresent()) writes.refuseWaiting(whyNotWrite.get());
-        else rights.due(writes::internal).ifPresent(writes::enqueueFirst);
+        else rights.proposeIfDue(writes);
         writes.propose(nowNanos, admission.whyNotPropose()).ifPresent(this::step);
         reads.requestReadIndex(nowNanos).ifPresent(ticket -> step(new Input.Read(ticket)));
         step(new Input.TurnEnds());
@@ -339,34 +339,18 @@ public final class Replica implements GroupReplica {
     }
 
     private void handle(ReplicaInput input) {
-        switch (input) {
-            case ReplicaInput.Common common -> handleCommon(common);
-            case ReplicaInput.ForGroup own -> handleForGroup(own);
-            case ReplicaInput.ForRing other -> other.discard();
-        }
-    }
 
-    private void handleCommon(ReplicaInput.Common input) {
         switch (input) {
-            case ReplicaInput.Tick _ -> tick();
-            case ReplicaInput.FromPeer peer -> {
-                switch (peer.message()) {
-                    case SnapshotMessage.Needed _
-                            when corruptionChecker.isDiverged() -> {} // It may be wrong.
-                    case SnapshotMessage _ when site.isIsolated() -> {}
-                    case SnapshotMessage.Offer(Manifest offered)
-                            when corruptionChecker.isHealthy()
-                                    && snapshots.asksNeighbours(
-                                            nowNanos, peer.from(), offered) -> {}
-                    case SnapshotMessage message ->
-                            snapshots.receive(nowNanos, peer.from(), message);
-                    case DigestMessage message -> corruptionChecker.receive(peer.from(), message);
-                    case ReplicaHealth.Report(ReplicaHealth reported) ->
-                            health.receive(nowNanos, peer.from(), reported);
-                    case ReadBarrier barrier -> writes.enqueue(nowNanos, barrier);
-                    case PeerMessage message -> step(new Input.Received(peer.from(), message));
-                }
+            case ReplicaInput.Write write -> write(write);
+            case ReplicaInput.TxnStep(ReplicaInput.Write step) -> write(step);
+            case ReplicaInput.ReadRequest read -> {
+                if (applyDelay.end()) apply();
+                Optional<Failure> error = admission.whyNot(read);
+                if (error.isPresent()) read.callback().failed(error.get());
+                else reads.submit(nowNanos, read);
             }
+            case ReplicaInput.Tick _ -> tick();
+            case ReplicaInput.FromPeer peer -> receive(peer.from(), peer.message());
             case ReplicaInput.PeerConnected met -> {
                 versionUpgrader.connected(met);
                 health.connected(met);
@@ -387,27 +371,14 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.JournalSpace space -> {
                 leaderHealth.spaceChanged(nowNanos, space.hasSpace());
                 trimmer.spaceChanged(space.hasSpace());
-                if (space.hasSpace()) corruptionChecker.resumeScrubs();
-                else corruptionChecker.pauseScrubs();
+                if (space.hasSpace()) corruptionChecker.scrubber().resume();
+                else corruptionChecker.scrubber().pause();
             }
             case ReplicaInput.DiskStall stall -> leaderHealth.diskStallChanged(stall);
             case ReplicaInput.Drain _ -> leaderHealth.stopping();
             case ReplicaInput.JournalBacklog old -> trimmer.trimBacklog(old.backlog());
             case ReplicaInput.Flushed flushed -> trimmer.flushed(flushed.durableApplied());
             case ReplicaInput.Stop _ -> stop();
-        }
-    }
-
-    private void handleForGroup(ReplicaInput.ForGroup input) {
-        switch (input) {
-            case ReplicaInput.Write write -> write(write);
-            case ReplicaInput.TxnStep(ReplicaInput.Write step) -> write(step);
-            case ReplicaInput.ReadRequest read -> {
-                if (applyDelay.end()) apply();
-                Optional<Failure> error = admission.whyNot(read);
-                if (error.isPresent()) read.callback().failed(error.get());
-                else reads.submit(nowNanos, read);
-            }
             case ReplicaInput.Accepted _ -> {
                 if (engineView.round() == 0) step(new Input.GroupCreated());
             }
@@ -416,13 +387,30 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.FromSnapshotStore stored ->
                     snapshots.handle(nowNanos, stored.callback());
             case ReplicaInput.Scrubbed of ->
-                    corruptionChecker.read(nowNanos, of.scan(), of.progress());
+                    corruptionChecker.scrubber().read(nowNanos, of.scan(), of.progress());
             case ReplicaInput.CheckDigests check ->
                     corruptionChecker.awaitComparison(
                             status -> check.callback().accept(status, readServer.position()));
             case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
             case ReplicaInput.RightsUpdate(Accounts accounts) -> rights.update(accounts);
             case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
+            case ReplicaInput.ForRing other -> other.discard();
+        }
+    }
+
+    private void receive(NodeId from, PeerMessage received) {
+        switch (received) {
+            case SnapshotMessage.Needed _
+                    when corruptionChecker.isDiverged() -> {} // This node's state may be wrong.
+            case SnapshotMessage _ when site.isIsolated() -> {}
+            case SnapshotMessage.Offer(Manifest offered)
+                    when corruptionChecker.isHealthy()
+                            && snapshots.asksNeighbours(nowNanos, from, offered) -> {}
+            case SnapshotMessage message -> snapshots.receive(nowNanos, from, message);
+            case DigestMessage message -> corruptionChecker.receive(from, message);
+            case ReplicaHealth.Report report -> health.receive(nowNanos, from, report.health());
+            case ReadBarrier barrier -> writes.enqueue(nowNanos, barrier);
+            case PeerMessage message -> step(new Input.Received(from, message));
         }
     }
 
@@ -442,26 +430,15 @@ public final class Replica implements GroupReplica {
      * members.
      */
     private void change(ReplicaInput.Change change) {
-        switch (admission.admit(change.change())) {
-            case AdmissionControl.Decision.Refused(Failure why) -> change.callback().failed(why);
-            case AdmissionControl.Decision.Admitted(TargetMembership target) ->
-                    step(changes.reconfigure(target, change.callback()));
-        }
+        admission.admit(change, target -> step(changes.reconfigure(target, change.callback())));
     }
 
     private void transfer(ReplicaInput.Transfer transfer) {
         updateHealth();
-        Optional<NodeId> unhealthy =
-                transfer.to()
-                        .filter(
-                                to ->
-                                        !health.mayTakeOver(to)
-                                                && !engineView.leader().equals(transfer.to()));
-        if (engineView.leads() && unhealthy.isPresent()) {
-            transfer.callback()
-                    .failed(
-                            new Failure.UnhealthyTransferee(
-                                    unhealthy.get(), health.of(unhealthy.get())));
+        Optional<NodeId> unhealthy = transfer.to().filter(to -> !health.mayTakeOver(to));
+        if (engineView.leads() && unhealthy.isPresent() && !unhealthy.equals(engineView.leader())) {
+            NodeId to = unhealthy.get();
+            transfer.refuse(new Failure.UnhealthyTransferee(to, health.of(to)));
         } else if (divergence.isChoice(transfer)) {
             divergence.choose(transfer);
         } else {
@@ -470,11 +447,8 @@ public final class Replica implements GroupReplica {
     }
 
     private void updateHealth() {
-        health.update(
-                        nowNanos,
-                        leaderHealth.problem(nowNanos).orElseGet(this::healthOfState),
-                        mustNotLead())
-                .ifPresent(this::step);
+        ReplicaHealth own = leaderHealth.problem(nowNanos).orElseGet(this::healthOfState);
+        health.update(nowNanos, own, mustNotLead()).ifPresent(this::step);
     }
 
     /** Whether new writes reach this replica: it has a leader, and its site is not fenced. */
@@ -509,7 +483,7 @@ public final class Replica implements GroupReplica {
         if (!health.hasHealthyPeer()) return;
         switch (leaderHealth.next(nowNanos, engineView.round())) {
             case LEAD_ON -> {}
-            case HAND_OVER -> step(changes.internalTransfer());
+            case HAND_OVER -> step(changes.internalTransfer(Optional.empty()));
             case RESIGN -> step(new Input.Resign());
         }
     }
@@ -614,12 +588,28 @@ public final class Replica implements GroupReplica {
     private final class SnapshotActions implements SnapshotCoordinator.Owner {
 
         @Override
-        public void snapshotEnded(NodeId to, Optional<LogId> base) {
+        public void send(NodeId to, SnapshotMessage message) {
+            ports.outbox().send(group, to, message);
+        }
+
+        @Override
+        public void event(SnapshotEvent event) {
+            ports.observer().snapshot(event);
+        }
+
+        @Override
+        public boolean areFarTogether(NodeId one, NodeId other) {
+            return site.areFarTogether(one, other);
+        }
+
+        @Override
+        public void ended(NodeId to, Optional<LogId> base) {
+            snapshots.ended(to, base);
             step(new Input.SnapshotEnded(to, base));
         }
 
         @Override
-        public void snapshotInstalling() {
+        public void installing() {
             isInstalling = true;
         }
 
@@ -628,7 +618,7 @@ public final class Replica implements GroupReplica {
          * their waiting writes fail with an unknown outcome.
          */
         @Override
-        public void snapshotInstalled(Manifest manifest, Store store) {
+        public void installed(Manifest manifest, Store store) {
             isInstalling = false;
             leaderHealth.applied();
             state.switchStore(store);

@@ -6,9 +6,6 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.api.ReplicaInput;
-
-import java.util.Optional;
 
 /**
  * Copies the users and permissions from group 1 into another group's log. That group's leader
@@ -35,8 +32,8 @@ final class RightsProposer {
         newest = ofFirstGroup;
     }
 
-    /** The write that copies newer permissions into this group, if one is due. */
-    Optional<ReplicaInput.Write> due(LogTimeProposer.InternalWrites internal) {
+    /** Queues the command that copies newer permissions into this group, if one is due. */
+    void proposeIfDue(ProposalQueue writes) {
         long version = newest.version();
         long round = engineView.round();
         boolean isDue =
@@ -44,16 +41,14 @@ final class RightsProposer {
                         && (version != proposedVersion || round != proposedRound)
                         && engineView.leads()
                         && state.clusterVersion() >= ClusterVersion.WITH_USERS;
-        if (!isDue) return Optional.empty();
+        if (!isDue) return;
         proposedVersion = version;
         proposedRound = round;
         var command = new Command.SetRights(newest.copyFor(state.keyspaces()::isLive));
-        return Optional.of(
-                internal.of(
-                        CommandCodec.encode(command),
-                        () -> {
-                            if (version == proposedVersion && round == proposedRound)
-                                proposedVersion = 0;
-                        }));
+        writes.enqueueFirst(
+                CommandCodec.encode(command),
+                () -> {
+                    if (version == proposedVersion && round == proposedRound) proposedVersion = 0;
+                });
     }
 }

@@ -5,16 +5,16 @@ import io.quorate.core.NodeId;
 import io.quorate.core.PeerBudgetShares;
 import io.quorate.core.Timed;
 import io.quorate.core.engine.Engine;
-import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.store.Store;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.snapshot.CatchUpTracker;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.NearbySource;
 import io.quorate.replica.snapshot.SnapshotEvent;
+import io.quorate.replica.snapshot.SnapshotLimits;
 import io.quorate.replica.snapshot.SnapshotMessage;
+import io.quorate.replica.snapshot.SnapshotPort;
 import io.quorate.replica.snapshot.SnapshotProgress;
 import io.quorate.replica.snapshot.SnapshotReceiver;
 import io.quorate.replica.snapshot.SnapshotResult;
@@ -30,36 +30,10 @@ import java.util.TreeSet;
  * Coordinates a replica's snapshot transfers. It passes inputs to the sender and the receiver, and
  * acts on their results.
  */
-final class SnapshotCoordinator
-        implements Timed,
-                SnapshotSender.Owner,
-                SnapshotReceiver.Owner,
-                JournalTrimmer.SnapshotReceivers {
+final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceivers {
 
-    /** The callbacks and queries that the coordinator needs from its replica. */
-    interface Owner {
-
-        /**
-         * A snapshot transfer has ended.
-         *
-         * @param base the last entry that the receiver now has; empty on failure
-         */
-        void snapshotEnded(NodeId to, Optional<LogId> base);
-
-        /** Stops applying entries until {@link #snapshotInstalled}. */
-        void snapshotInstalling();
-
-        /** Switches the replica to the installed snapshot's state. */
-        void snapshotInstalled(Manifest manifest, Store store);
-
-        /** The index that this node can reach from its own log, without a snapshot. */
-        long commitIndex();
-
-        /** Whether this node accepts a snapshot from this member. */
-        boolean mayComeFrom(NodeId member);
-
-        /** The index that a snapshot taken now would have; empty if the state must not be sent. */
-        OptionalLong sendableIndex();
+    /** What the coordinator, the sender and the receiver need from their replica. */
+    interface Owner extends SnapshotSender.Owner, SnapshotReceiver.Owner {
 
         /**
          * Whether a member must not get this node's snapshot: the replicas have diverged, and a
@@ -67,13 +41,10 @@ final class SnapshotCoordinator
          */
         boolean isWithheldFrom(NodeId member);
 
-        /** A member's health, as it has reported it. */
+        /** A member's health, as the member has reported it. */
         ReplicaHealth healthOf(NodeId member);
 
         SiteStatus site();
-
-        /** The last index that the journal has dropped. */
-        long releasedIndex();
     }
 
     /** The tick interval during a snapshot transfer, for rate limiting and timeouts. */
@@ -86,8 +57,6 @@ final class SnapshotCoordinator
             "the members' data differs, and the operator has not chosen this node's: see 'End a"
                     + " division' in docs/operators/corruption.md";
 
-    private final GroupId group;
-    private final ReplicaPorts ports;
     private final Engine engine;
     private final Owner owner;
     private final SnapshotSender sending;
@@ -112,22 +81,19 @@ final class SnapshotCoordinator
      * @param engine supplies the replication progress of the other members
      */
     SnapshotCoordinator(
-            GroupId group,
-            ReplicaPorts ports,
-            ReplicaLimits limits,
+            SnapshotPort port,
+            SnapshotLimits limits,
             NodeQuotas quotas,
             Engine engine,
             Owner owner) {
         this.engine = engine;
-        this.group = group;
-        this.ports = ports;
+
         this.owner = owner;
-        this.sending =
-                new SnapshotSender(ports.states(), this, limits.snapshots(), quotas.snapshots());
+        this.sending = new SnapshotSender(port, owner, limits, quotas.snapshots());
         this.transfers = quotas.transfers();
-        this.nearby = new NearbySource(limits.snapshots());
-        this.receiving = new SnapshotReceiver(ports.states(), this, limits.snapshots());
-        this.catchUp = new CatchUpTracker(limits.snapshots().retentionNanos());
+        this.nearby = new NearbySource(limits);
+        this.receiving = new SnapshotReceiver(port, owner, limits);
+        this.catchUp = new CatchUpTracker(limits.retentionNanos());
     }
 
     /** Starts sending a snapshot to a member, or queues or denies the transfer. */
@@ -135,13 +101,13 @@ final class SnapshotCoordinator
         waiting.remove(to);
         if (owner.sendableIndex().isEmpty()) sending.deny(to);
         else if (owner.isWithheldFrom(to)) withhold(to);
-        else if (tryAcquireSlot(to)) sending.begin(now, to);
+        else if (tryAcquireSlot(to)) sending.begin(now, to, 0);
         else waiting.add(to);
     }
 
     private void withhold(NodeId to) {
         waiting.add(to);
-        if (withheld.add(to)) event(new SnapshotEvent.NotSent(to, DIVERGED));
+        if (withheld.add(to)) owner.event(new SnapshotEvent.NotSent(to, DIVERGED));
     }
 
     /**
@@ -159,7 +125,7 @@ final class SnapshotCoordinator
 
     /** Asks a member for a snapshot that is newer than the given index. */
     void requestState(NodeId member, long afterIndex) {
-        send(member, new SnapshotMessage.Needed(afterIndex));
+        owner.send(member, new SnapshotMessage.Needed(afterIndex));
     }
 
     /**
@@ -185,7 +151,7 @@ final class SnapshotCoordinator
             if (!defers) return false;
             others.forEach(neighbour -> requestState(neighbour, index - 1));
         }
-        send(from, new SnapshotMessage.Busy(offered.id()));
+        owner.send(from, new SnapshotMessage.Busy(offered.id()));
         return true;
     }
 
@@ -258,7 +224,7 @@ final class SnapshotCoordinator
         if (index.isEmpty()) return;
         boolean willOffer = owner.commitIndex() > afterIndex && !sending.hasTakingFailed();
         if (willOffer && !owner.site().far().isEmpty())
-            send(member, new SnapshotMessage.Preparing());
+            owner.send(member, new SnapshotMessage.Preparing());
         if (index.getAsLong() > afterIndex && tryAcquireSlot(member))
             sending.begin(nowNanos, member, afterIndex);
     }
@@ -288,56 +254,10 @@ final class SnapshotCoordinator
         return sending.lastBytes();
     }
 
-    @Override
-    public void send(NodeId to, SnapshotMessage message) {
-        ports.outbox().send(group, to, message);
-    }
-
-    @Override
-    public void event(SnapshotEvent event) {
-        ports.observer().snapshot(event);
-    }
-
-    @Override
-    public void ended(NodeId to, Optional<LogId> base) {
+    /** Frees the transfer slot, and keeps the journal for a receiver that now has the snapshot. */
+    void ended(NodeId to, Optional<LogId> base) {
         transfers.to(to).hold(0);
         withheld.remove(to);
         base.ifPresent(held -> catchUp.begin(nowNanos, to, held.index()));
-        owner.snapshotEnded(to, base);
-    }
-
-    @Override
-    public boolean areFarTogether(NodeId one, NodeId other) {
-        return owner.site().areFarTogether(one, other);
-    }
-
-    @Override
-    public long releasedIndex() {
-        return owner.releasedIndex();
-    }
-
-    @Override
-    public long appliedIndex() {
-        return owner.sendableIndex().orElse(Long.MAX_VALUE);
-    }
-
-    @Override
-    public long commitIndex() {
-        return owner.commitIndex();
-    }
-
-    @Override
-    public boolean mayComeFrom(NodeId member) {
-        return owner.mayComeFrom(member);
-    }
-
-    @Override
-    public void installing() {
-        owner.snapshotInstalling();
-    }
-
-    @Override
-    public void installed(Manifest manifest, Store store) {
-        owner.snapshotInstalled(manifest, store);
     }
 }

@@ -26,13 +26,10 @@ import java.util.function.BiConsumer;
 
 /**
  * An input that reaches a replica between two turns: a client request, a peer's message, a tick or
- * the result of disk work. Each input is in exactly one of {@link Common}, {@link ForGroup} and
- * {@link ForRing}.
+ * the result of disk work. Every replica handles it, unless it is marked {@link ForGroup} or {@link
+ * ForRing}.
  */
 public sealed interface ReplicaInput {
-
-    /** An input that every replica handles. */
-    sealed interface Common extends ReplicaInput {}
 
     /** An input that only the replica of a consensus group handles. */
     sealed interface ForGroup extends ReplicaInput {}
@@ -61,10 +58,10 @@ public sealed interface ReplicaInput {
     }
 
     /** A timer tick, on which the replica checks its deadlines. */
-    record Tick() implements Common {}
+    record Tick() implements ReplicaInput {}
 
     /** A peer's message. */
-    record FromPeer(NodeId from, PeerMessage message) implements Common {}
+    record FromPeer(NodeId from, PeerMessage message) implements ReplicaInput {}
 
     /**
      * A peer has completed its handshake; this precedes its first message. A node also reports
@@ -74,40 +71,41 @@ public sealed interface ReplicaInput {
      * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that the
      *     peer supports
      */
-    record PeerConnected(NodeId node, long incarnation, int clusterVersion) implements Common {}
+    record PeerConnected(NodeId node, long incarnation, int clusterVersion)
+            implements ReplicaInput {}
 
     /** The connection on which a peer sends to this node was closed. */
-    record PeerClosed(NodeId peer) implements Common {}
+    record PeerClosed(NodeId peer) implements ReplicaInput {}
 
     /** The journal has fsynced all writes up to this ticket (sequence number). */
-    record Persisted(long ticket) implements Common {}
+    record Persisted(long ticket) implements ReplicaInput {}
 
     /** Entries read back from the journal. */
-    record Fetched(long ticket, List<Entry> entries) implements Common {}
+    record Fetched(long ticket, List<Entry> entries) implements ReplicaInput {}
 
     /**
      * This replica's entries pin old segments of the node's shared journal. The replica must flush
      * and release them, even if it writes little itself.
      */
-    record JournalBacklog(SegmentBacklog backlog) implements Common {}
+    record JournalBacklog(SegmentBacklog backlog) implements ReplicaInput {}
 
     /** Whether the journal has free space for new entries. */
-    record JournalSpace(boolean hasSpace) implements Common {}
+    record JournalSpace(boolean hasSpace) implements ReplicaInput {}
 
     /**
      * Whether the disk is stalled: the journal has free space, but has completed no fsync for a
      * second while records wait. The records are still written if the disk recovers.
      */
-    record DiskStall(boolean isStalled) implements Common {}
+    record DiskStall(boolean isStalled) implements ReplicaInput {}
 
     /** The state machine's state is durable through this entry. */
-    record Flushed(LogId durableApplied) implements Common {}
+    record Flushed(LogId durableApplied) implements ReplicaInput {}
 
     /**
      * The node is about to stop. A ring's replica accepts no more writes from peers, and a group's
      * leadership is no longer transferred to this node.
      */
-    record Drain() implements Common {}
+    record Drain() implements ReplicaInput {}
 
     /**
      * All members have accepted this node's data directory, so a group that has never had an
@@ -116,7 +114,7 @@ public sealed interface ReplicaInput {
     record Accepted() implements ForGroup {}
 
     /** The node is stopping. The replica completes all waiting requests and refuses new ones. */
-    record Stop() implements Common {}
+    record Stop() implements ReplicaInput {}
 
     /**
      * A command to be replicated.

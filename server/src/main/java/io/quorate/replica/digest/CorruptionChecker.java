@@ -15,7 +15,6 @@ import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.digest.DigestScan;
 import io.quorate.replica.snapshot.ByteRateLimiter;
 
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -101,9 +99,6 @@ public final class CorruptionChecker implements Timed {
         CORRUPT
     }
 
-    private static final SortedSet<NodeId> NOBODY =
-            Collections.unmodifiableSortedSet(new TreeSet<>());
-
     private final NodeId self;
     private final EngineView engineView;
     private final KeyValueMachine state;
@@ -125,7 +120,7 @@ public final class CorruptionChecker implements Timed {
      * While this node's corrupt state awaits replacement: the members that have the correct state.
      * Otherwise empty.
      */
-    private SortedSet<NodeId> majority = NOBODY;
+    private SortedSet<NodeId> majority = Collections.emptySortedSet();
 
     private boolean isRequested;
     private boolean isInFlight;
@@ -203,11 +198,6 @@ public final class CorruptionChecker implements Timed {
     /** The current status. */
     public DigestStatus status() {
         return new DigestStatus(state.digestReports(), state.digestVerdict(), isHealthy());
-    }
-
-    /** The bytes that the current scrub has read; 0 if there is none. */
-    public long scrubBytes() {
-        return scrubber.bytes();
     }
 
     /** Calls back after a comparison that began after this call. */
@@ -334,10 +324,8 @@ public final class CorruptionChecker implements Timed {
     private void sendReport(long index) {
         Result claim = claim();
         collector.add(index, self, claim);
-        if (engineView.leads()) return;
-        engineView
-                .leader()
-                .ifPresent(leader -> owner.send(leader, new DigestMessage(index, claim)));
+        Optional<NodeId> leader = engineView.leader().filter(_ -> !engineView.leads());
+        leader.ifPresent(to -> owner.send(to, new DigestMessage(index, claim)));
     }
 
     private void notifyWaiters() {
@@ -354,18 +342,8 @@ public final class CorruptionChecker implements Timed {
         else collector.add(message.index(), from, message.claim());
     }
 
-    /** Pauses scrubs on a full disk, because a scrub's view pins the space of deleted rows. */
-    public void pauseScrubs() {
-        scrubber.pause();
-    }
-
-    public void resumeScrubs() {
-        scrubber.resume();
-    }
-
-    /** A step of a scrub has finished. */
-    public void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
-        scrubber.read(nowNanos, scan, progress);
+    public Scrubber scrubber() {
+        return scrubber;
     }
 
     private void scrubbed(DigestEvent.Scrubbed done) {
@@ -384,7 +362,7 @@ public final class CorruptionChecker implements Timed {
     public void installed() {
         if (!isHealthy()) owner.event(new DigestEvent.Replaced());
         rows = RowStatus.INTACT;
-        majority = NOBODY;
+        majority = Collections.emptySortedSet();
         sources.reset();
         stateRequestThrottle.reset();
         installedIndex = state.applied().index();

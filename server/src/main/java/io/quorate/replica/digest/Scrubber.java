@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * compares it with the stored digest. Corruption on disk changes only the recomputed one. The scrub
  * reads a point-in-time view, so later writes do not affect it.
  */
-final class Scrubber implements Timed {
+public final class Scrubber implements Timed {
 
     /**
      * The bytes read per scrub step, rounded up to a whole row. Other disk work waits meanwhile.
@@ -72,7 +72,7 @@ final class Scrubber implements Timed {
     }
 
     /** The bytes that the current scrub has read. */
-    long bytes() {
+    public long bytes() {
         return run.map(now -> now.bytes).orElse(0L);
     }
 
@@ -109,7 +109,7 @@ final class Scrubber implements Timed {
     }
 
     /** Handles a finished scrub step. If the scrub was aborted meanwhile, closes its scan. */
-    void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
+    public void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
         if (run.isEmpty() || run.get().scan != scan) {
             scan.close();
             return;
@@ -146,13 +146,13 @@ final class Scrubber implements Timed {
         hasRun = false;
     }
 
-    /** Aborts the current scrub, and begins none until {@link #resume}. */
-    void pause() {
+    /** Stops scrubbing until {@link #resume}: a scrub's view pins the space of deleted rows. */
+    public void pause() {
         isPaused = true;
         if (run.isPresent()) abort();
     }
 
-    void resume() {
+    public void resume() {
         isPaused = false;
     }
 }

@@ -136,15 +136,9 @@ public final class RingReplica implements GroupReplica {
     }
 
     private void handle(ReplicaInput input) {
-        switch (input) {
-            case ReplicaInput.Common common -> handleCommon(common);
-            case ReplicaInput.ForRing own -> handleForRing(own);
-            case ReplicaInput.ForGroup other -> other.discard();
-        }
-    }
 
-    private void handleCommon(ReplicaInput.Common input) {
         switch (input) {
+            case ReplicaInput.RingCall call -> call(call);
             case ReplicaInput.FromPeer peer -> {
                 if (peer.message() instanceof RingEnvelope envelope) receive(peer.from(), envelope);
             }
@@ -163,20 +157,15 @@ public final class RingReplica implements GroupReplica {
             case ReplicaInput.Drain _ -> deliver(new RingInput.Drain());
             case ReplicaInput.Stop _ -> stop();
             case ReplicaInput.Tick _ -> {} // Every turn checks the timers.
-        }
-    }
 
-    private void handleForRing(ReplicaInput.ForRing input) {
-        switch (input) {
-            case ReplicaInput.RingCall call -> call(call);
             case ReplicaInput.RingUpdate(ClusterUpdate update) ->
                     deliver(new RingInput.ClusterChanged(update));
             case ReplicaInput.Liveness liveness -> {
-                deliver(
-                        new RingInput.ClusterChanged(
-                                new ClusterUpdate.DownChanged(List.copyOf(liveness.dead()))));
+                var down = new ClusterUpdate.DownChanged(List.copyOf(liveness.dead()));
+                deliver(new RingInput.ClusterChanged(down));
                 liveness.suspects().forEach(suspect -> step(new RingInput.PeerSuspected(suspect)));
             }
+            case ReplicaInput.ForGroup other -> other.discard();
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -42,8 +43,8 @@ public final class SnapshotSender {
          */
         long releasedIndex();
 
-        /** The last index that the state has applied. A snapshot that is taken now includes it. */
-        long appliedIndex();
+        /** The index that a snapshot taken now would have; empty if the state must not be sent. */
+        OptionalLong sendableIndex();
 
         /** Whether two members are in the same remote site. */
         boolean areFarTogether(NodeId one, NodeId other);
@@ -102,12 +103,11 @@ public final class SnapshotSender {
         this.rate = rate;
     }
 
-    /** Starts sending a snapshot to a member, unless a transfer to it is already running. */
-    public void begin(long nowNanos, NodeId to) {
-        begin(nowNanos, to, 0);
-    }
-
-    /** Starts sending a snapshot that is newer than an index, which this node must have applied. */
+    /**
+     * Starts sending a snapshot to a member, unless a transfer to it is already running.
+     *
+     * @param afterIndex the snapshot must be newer than this index, which this node has applied
+     */
     public void begin(long nowNanos, NodeId to, long afterIndex) {
         if (transfers.containsKey(to)) return;
         if (transfers.isEmpty()) rate.begin(nowNanos);
@@ -125,7 +125,7 @@ public final class SnapshotSender {
     private void take() {
         isTaking = true;
         isTakingCorrupt = false;
-        takenFromIndex = owner.appliedIndex();
+        takenFromIndex = owner.sendableIndex().orElse(Long.MAX_VALUE);
         snapshots.take();
     }
 

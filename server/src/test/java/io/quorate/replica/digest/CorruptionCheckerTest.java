@@ -153,7 +153,7 @@ class CorruptionCheckerTest {
         digests.tick(SECOND_NANOS);
         DigestScan scan = scans.getFirst();
         while (scan.readMore(Long.MAX_VALUE)) {}
-        digests.read(SECOND_NANOS, scan, ScrubReads.Progress.OVER);
+        digests.scrubber().read(SECOND_NANOS, scan, ScrubReads.Progress.OVER);
     }
 
     private static Bytes putting(long value) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A snapshot's sender, with a rate that allows one chunk at a time. */
 final class SnapshotSenderTest {
@@ -54,7 +55,7 @@ final class SnapshotSenderTest {
     @Test
     void aBusyReceiverDoesNotStarveOthers() {
         List<NodeId> receivers = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
-        for (NodeId each : receivers) sending.begin(nowNanos, each);
+        for (NodeId each : receivers) sending.begin(nowNanos, each, 0);
         sending.taken(nowNanos, Optional.of(MANIFEST));
 
         for (int tick = 0; tick < 600; tick++) {
@@ -71,16 +72,16 @@ final class SnapshotSenderTest {
     @Test
     void aSenderWhoseDiskHangsOffersNothingUntilItsReadReturns() {
         var receiver = new NodeId("n1");
-        sending.begin(nowNanos, receiver);
+        sending.begin(nowNanos, receiver, 0);
         sending.taken(nowNanos, Optional.of(MANIFEST));
         nowNanos += 2_000 * MILLISECOND;
         sending.tick(nowNanos);
         sending.receive(nowNanos, receiver, want(receiver));
         nowNanos += SLOW.stallNanos();
-        sending.begin(nowNanos, new NodeId("n2"));
+        sending.begin(nowNanos, new NodeId("n2"), 0);
         assertEquals(1, offers);
         respondReads();
-        sending.begin(nowNanos, new NodeId("n3"));
+        sending.begin(nowNanos, new NodeId("n3"), 0);
         assertEquals(2, offers);
     }
 
@@ -88,7 +89,7 @@ final class SnapshotSenderTest {
     @Test
     void aChunkRequestedTwiceIsSentOnce() {
         var receiver = new NodeId("n1");
-        sending.begin(nowNanos, receiver);
+        sending.begin(nowNanos, receiver, 0);
         sending.taken(nowNanos, Optional.of(MANIFEST));
         var first = new SnapshotMessage.ChunkRequest(MANIFEST.id(), 0, 0, CHUNK_BYTES);
         var second = new SnapshotMessage.ChunkRequest(MANIFEST.id(), 0, CHUNK_BYTES, CHUNK_BYTES);
@@ -112,7 +113,7 @@ final class SnapshotSenderTest {
         assertEquals(List.of(), ended, "not within the turn that asks");
         for (int tick = 0; tick < 10; tick++) sending.tick(nowNanos += 10 * MILLISECOND);
         assertEquals(List.of(receiver), ended);
-        sending.begin(nowNanos, receiver);
+        sending.begin(nowNanos, receiver, 0);
         sending.taken(nowNanos, Optional.of(MANIFEST));
         sending.receive(nowNanos, receiver, want(receiver));
         respondReads();
@@ -129,7 +130,7 @@ final class SnapshotSenderTest {
                         new Network(),
                         SnapshotLimits.defaults(),
                         SnapshotLimits.defaults().newRate());
-        patient.begin(nowNanos, receiver);
+        patient.begin(nowNanos, receiver, 0);
         patient.taken(nowNanos, Optional.of(MANIFEST));
         for (int second = 0; second < 100; second++) {
             nowNanos += 1_000 * MILLISECOND;
@@ -146,7 +147,7 @@ final class SnapshotSenderTest {
     /** The state may be healthy again, with another content, when the next member needs one. */
     @Test
     void aSnapshotOfAStateThatProvedCorruptMeanwhileIsNotKept() {
-        sending.begin(nowNanos, new NodeId("n1"));
+        sending.begin(nowNanos, new NodeId("n1"), 0);
         sending.stop();
         sending.taken(nowNanos, Optional.of(MANIFEST));
         assertEquals(List.of(MANIFEST.id()), released);
@@ -190,8 +191,8 @@ final class SnapshotSenderTest {
         }
 
         @Override
-        public long appliedIndex() {
-            return 0;
+        public OptionalLong sendableIndex() {
+            return OptionalLong.of(0);
         }
 
         @Override
