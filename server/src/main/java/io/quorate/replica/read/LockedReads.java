@@ -28,12 +28,12 @@ final class LockedReads implements Timed {
 
     private record Waiting(ReadCallback read, KeySpan keys, long sinceNanos) {}
 
-    private final ReadQueue.StateAccess server;
+    private final ReadServer server;
     private final ReplicaObserver observer;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long barrierNanos;
 
-    LockedReads(ReadQueue.StateAccess server, ReplicaObserver observer) {
+    LockedReads(ReadServer server, ReplicaObserver observer) {
         this.server = server;
         this.observer = observer;
     }

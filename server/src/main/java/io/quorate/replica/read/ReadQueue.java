@@ -1,11 +1,9 @@
 package io.quorate.replica.read;
 
 import io.quorate.core.Alarm;
-import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
-import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
@@ -13,8 +11,8 @@ import io.quorate.replica.api.ReplicaPosition;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 
 /**
  * Queues and serves all reads of a replica, at every consistency level. A read is served as soon as
@@ -23,42 +21,24 @@ import java.util.OptionalLong;
  */
 public final class ReadQueue implements Timed {
 
-    /** Gives access to the state. */
-    interface StateAccess {
-
-        /** The replica's current position. */
-        ReplicaPosition position();
-
-        /** Serves a read. */
-        void serve(ReadCallback callback, ReplicaPosition position);
-
-        /**
-         * The leader, if it is another member: a hint for reads that this replica lags too far to
-         * serve.
-         */
-        Optional<NodeId> leader();
-
-        /** Whether any key is locked. */
-        boolean hasLocks();
-
-        /** Whether a prepared transaction writes any of these keys. */
-        boolean isLocked(KeySpan keys);
-
-        void sendToLeader(ReadBarrier barrier);
-    }
-
     private static final Failure STALLED = new Failure.Overloaded("store");
 
-    private final StateAccess server;
+    private final ReadServer server;
     private final ReplicaObserver observer;
     private final PendingReads pending = new PendingReads();
     private final SessionReads sessions;
     private final LockedReads locked;
-    private final StalenessTracker freshness = new StalenessTracker();
+
     private List<ReadCallback> arrived = new ArrayList<>();
     private long lastTicket;
 
-    public ReadQueue(StateAccess server, ReplicaObserver observer) {
+    /**
+     * The state has every write that was acknowledged before this time, by this node's monotonic
+     * clock: a read index that was requested then has been applied. Empty if none has.
+     */
+    private OptionalLong freshAsOfNanos = OptionalLong.empty();
+
+    public ReadQueue(ReadServer server, ReplicaObserver observer) {
         this.server = server;
         this.observer = observer;
         this.sessions = new SessionReads(server, observer);
@@ -100,28 +80,44 @@ public final class ReadQueue implements Timed {
                 }
             }
             case ReplicaInput.ReadAtRevision(long revision, ReadCallback callback) ->
-                    readAtLeast(
-                            new MinRevisionRead(revision, new RevisionRead(revision, callback)));
+                    readAtLeast(revision, new RevisionRead(revision, callback));
             case ReplicaInput.ReadAtLeast(long revision, ReadCallback callback) ->
-                    readAtLeast(new MinRevisionRead(revision, callback));
+                    readAtLeast(revision, callback);
             case ReplicaInput.ReadSession read -> sessions.submit(nowNanos, read);
-            case ReplicaInput.ReadBounded(long stalenessNanosMax, ReadCallback callback) -> {
-                OptionalLong staleness = freshness.stalenessNanos(nowNanos);
-                boolean isFresh =
-                        staleness.isPresent() && staleness.getAsLong() <= stalenessNanosMax;
-                if (isFresh) {
-                    server.serve(callback, server.position().withStaleness(staleness.getAsLong()));
-                } else {
-                    arrived.add(new ConfirmedBoundedRead(callback));
-                }
-            }
+            case ReplicaInput.ReadBounded read -> readBounded(nowNanos, read);
         }
     }
 
-    private void readAtLeast(MinRevisionRead read) {
-        boolean isApplied = server.position().revision() >= read.revision();
-        if (isApplied) server.serve(read, server.position());
-        else arrived.add(read);
+    /**
+     * Serves a read that requires a minimum revision. If this node has not applied the revision,
+     * the read waits like a linearizable one. Then the revision is either applied or does not exist
+     * yet.
+     */
+    private void readAtLeast(long revision, ReadCallback callback) {
+        if (server.position().revision() >= revision) {
+            server.serve(callback, server.position());
+            return;
+        }
+        BiConsumer<KeyValueMachine, ReplicaPosition> serve =
+                (state, position) -> {
+                    if (position.revision() >= revision) callback.serve(state, position);
+                    else callback.failed(new Failure.FutureRevision(revision, position.revision()));
+                };
+        arrived.add(ReadCallback.of(serve, callback::failed));
+    }
+
+    /** Serves a read at once if the state is fresh enough, and otherwise as a linearizable read. */
+    private void readBounded(long nowNanos, ReplicaInput.ReadBounded read) {
+        ReadCallback callback = read.callback();
+        long stalenessNanos = nowNanos - freshAsOfNanos.orElse(nowNanos);
+        if (freshAsOfNanos.isPresent() && stalenessNanos <= read.stalenessNanosMax()) {
+            server.serve(callback, server.position().withStaleness(stalenessNanos));
+        } else {
+            arrived.add(
+                    ReadCallback.of(
+                            (state, at) -> callback.serve(state, at.withStaleness(0)),
+                            callback::failed));
+        }
     }
 
     /**
@@ -147,7 +143,12 @@ public final class ReadQueue implements Timed {
     public void applied(long nowNanos, long appliedIndex) {
         sessions.serveReached();
         pending.serveApplied(
-                appliedIndex, freshness::confirmed, callback -> locked.serve(nowNanos, callback));
+                appliedIndex, this::markFresh, callback -> locked.serve(nowNanos, callback));
+    }
+
+    private void markFresh(long asOfNanos) {
+        if (freshAsOfNanos.isEmpty() || asOfNanos - freshAsOfNanos.getAsLong() > 0)
+            freshAsOfNanos = OptionalLong.of(asOfNanos);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Serves a replica's state to readers, and tracks the position that responses carry. */
-public final class ReadServer implements ReadQueue.StateAccess {
+public final class ReadServer {
 
     private final EngineView engine;
     private final KeyValueMachine state;
@@ -27,35 +27,31 @@ public final class ReadServer implements ReadQueue.StateAccess {
     }
 
     /** The replica's current position. The object is cached until the position changes. */
-    @Override
     public ReplicaPosition position() {
         long round = engine.round();
         if (!position.isAt(round, state)) position = ReplicaPosition.of(round, state);
         return position;
     }
 
-    @Override
-    public void serve(ReadCallback callback, ReplicaPosition at) {
+    void serve(ReadCallback callback, ReplicaPosition at) {
         callback.serve(state, at);
     }
 
-    @Override
-    public Optional<NodeId> leader() {
+    /** The leader, if it is another member: a hint for the reads that this replica cannot serve. */
+    Optional<NodeId> leader() {
         return engine.leads() ? Optional.empty() : engine.leader();
     }
 
-    @Override
-    public boolean hasLocks() {
+    boolean hasLocks() {
         return state.txns().hasLocks();
     }
 
-    @Override
-    public boolean isLocked(KeySpan keys) {
+    /** Whether a prepared transaction writes any of these keys. */
+    boolean isLocked(KeySpan keys) {
         return state.txns().blocksRead(keys);
     }
 
-    @Override
-    public void sendToLeader(ReadBarrier barrier) {
+    void sendToLeader(ReadBarrier barrier) {
         toLeader.accept(barrier);
     }
 }

@@ -40,7 +40,7 @@ final class SessionReads {
                         .thenComparingLong(Waiting::number);
     }
 
-    private final ReadQueue.StateAccess server;
+    private final ReadServer server;
     private final ReplicaObserver observer;
     private final TreeSet<Waiting> waiting = new TreeSet<>(Waiting.LOWEST_FLOOR_FIRST);
     private long lastNumber;
@@ -50,7 +50,7 @@ final class SessionReads {
     /** A lower bound on the deadlines of the waiting reads. */
     private long dueNanos;
 
-    SessionReads(ReadQueue.StateAccess server, ReplicaObserver observer) {
+    SessionReads(ReadServer server, ReplicaObserver observer) {
         this.server = server;
         this.observer = observer;
     }
@@ -158,12 +158,10 @@ final class SessionReads {
             if (next.number() > lastOfRound) continue;
             each.remove();
             Floor floor = next.read().floor();
-            next.read()
-                    .callback()
-                    .failed(
-                            floor.isOfLaterEpochThan(here)
-                                    ? new Failure.OtherEpoch(floor, here)
-                                    : new Failure.FutureFloor(floor, here));
+            ReadCallback callback = next.read().callback();
+            if (floor.isOfLaterEpochThan(here))
+                callback.failed(new Failure.OtherEpoch(floor, here));
+            else callback.failed(new Failure.FutureFloor(floor, here));
         }
     }
 

@@ -1,15 +1,23 @@
 package io.quorate.replica.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.digest.DigestCoverage;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreBatch;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
@@ -29,10 +37,18 @@ final class ReadQueueTest {
     private static final long LONG = Long.MAX_VALUE;
     private static final NodeId LEADER = new NodeId("n1");
 
-    private Floor here = new Floor(1, 10);
+    private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
+    private Floor here;
     private long now = 7_000 * MS;
     private final List<Failure> observed = new ArrayList<>();
-    private final ReadQueue reads = new ReadQueue(new Here(), new Observed());
+    private final ReadQueue reads =
+            new ReadQueue(
+                    new ReadServer(new Following(), state, barrier -> fail(barrier.toString())),
+                    new Observed());
+
+    ReadQueueTest() {
+        moveTo(new Floor(1, 10));
+    }
 
     /** The result of a read: the state's position, or the failure; empty while it waits. */
     private static final class Record implements ReadCallback {
@@ -50,39 +66,51 @@ final class ReadQueueTest {
         }
     }
 
-    private final class Here implements ReadQueue.StateAccess {
+    /** A follower in term 3. */
+    private static final class Following implements EngineView {
 
         @Override
-        public boolean hasLocks() {
-            return false;
+        public EngineStatus.Role role() {
+            return EngineStatus.Role.FOLLOWER;
         }
 
         @Override
-        public boolean isLocked(KeySpan keys) {
-            return false;
-        }
-
-        @Override
-        public void sendToLeader(ReadBarrier barrier) {
-            throw new AssertionError(barrier);
-        }
-
-        private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
-
-        @Override
-        public ReplicaPosition position() {
-            return new ReplicaPosition(3, here);
-        }
-
-        @Override
-        public void serve(ReadCallback response, ReplicaPosition shown) {
-            response.serve(state, shown);
+        public long round() {
+            return 3;
         }
 
         @Override
         public Optional<NodeId> leader() {
             return Optional.of(LEADER);
         }
+
+        @Override
+        public long commitIndex() {
+            return 0;
+        }
+
+        @Override
+        public long lastIndex() {
+            return 0;
+        }
+
+        @Override
+        public Members members() {
+            return Members.NONE;
+        }
+    }
+
+    /** Gives the replica a state at this epoch and revision. */
+    private void moveTo(Floor floor) {
+        here = floor;
+        var store = new MemoryStore();
+        StoreBatch batch = store.batch();
+        var applied = new RowLayout.Applied(new LogId(3, 1), floor.revision());
+        batch.put(ColumnFamily.META, RowLayout.APPLIED_KEY, applied.encode());
+        batch.put(ColumnFamily.META, RowLayout.EPOCH_KEY, RowLayout.eightBytes(floor.epoch()));
+        assertTrue(store.write(batch));
+        assertTrue(DigestCoverage.computeIfMissing(store));
+        state.switchStore(store);
     }
 
     private final class Observed implements ReplicaObserver {
@@ -149,13 +177,13 @@ final class ReadQueueTest {
         assertEquals(OptionalLong.of(1), reads.requestReadIndex(now));
         assertEquals(2, reads.size(), "the round is nobody's request");
         assertEquals(OptionalLong.empty(), reads.requestReadIndex(now), "one round for both");
-        here = new Floor(1, 12);
+        moveTo(new Floor(1, 12));
         reads.applied(0, 50);
         assertEquals(shown(), eleven);
         assertEquals(List.of(), thirteen);
         reads.refused(1, new Failure.NotConfirmed());
         assertEquals(List.of(), thirteen, "it waits for the floor, not for the leader");
-        here = new Floor(1, 13);
+        moveTo(new Floor(1, 13));
         reads.applied(0, 51);
         assertEquals(shown(), thirteen);
         assertEquals(0, reads.size());
@@ -213,10 +241,10 @@ final class ReadQueueTest {
 
     @Test
     void aNodeThatIsFilledWithARestoredStateServesItsSessions() {
-        here = new Floor(0, 0);
+        moveTo(new Floor(0, 0));
         List<Object> waits = session(new Floor(1, 12), LONG);
         List<Object> old = session(new Floor(0, 5), LONG);
-        here = new Floor(1, 12);
+        moveTo(new Floor(1, 12));
         reads.applied(0, 100);
         assertEquals(shown(), waits);
         assertEquals(List.of(new Failure.OtherEpoch(new Floor(0, 5), here)), old);
