@@ -5,6 +5,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.replica.api.Flusher;
 import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.journal.SegmentBacklog;
 
 /**
@@ -138,6 +139,6 @@ final class JournalTrimmer {
         long index = Math.min(durableApplied, unneeded);
         if (index <= releasedToJournal) return;
         releasedToJournal = index;
-        journal.release(group, index);
+        journal.submit(new Request.Release(group, index));
     }
 }

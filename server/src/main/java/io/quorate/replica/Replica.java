@@ -34,6 +34,7 @@ import io.quorate.replica.digest.DigestMessage;
 import io.quorate.replica.history.AutoCompactor;
 import io.quorate.replica.history.HistoryPurger;
 import io.quorate.replica.history.PurgePageResult;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.read.ReadQueue;
 import io.quorate.replica.read.ReadServer;
 import io.quorate.replica.read.SingleMemberReads;
@@ -498,7 +499,7 @@ public final class Replica implements GroupReplica {
             case Effect.SendOnceDurable deferred -> deferredSends.add(deferred, this::send);
             case Effect.Persist persist -> {
                 durableCommit.submitted(persist);
-                ports.journal().persist(group, persist);
+                ports.journal().submit(new Request.Persist(group, persist));
             }
             case Effect.Apply apply -> applier.commit(apply.entries());
             case Effect.Placed placed -> writes.accepted(placed.first(), placed.requests());
@@ -517,7 +518,8 @@ public final class Replica implements GroupReplica {
             case Effect.ServeRead serve -> reads.confirmed(serve.ticket(), serve.index());
             case Effect.RefuseRead refuse ->
                     reads.refused(refuse.ticket(), Failure.of(refuse.refusal()));
-            case Effect.FetchEntries fetch -> ports.journal().fetch(group, fetch);
+            case Effect.FetchEntries fetch ->
+                    ports.journal().submit(new Request.Fetch(group, fetch));
             case Effect.SendSnapshot send -> snapshots.begin(nowNanos, send.to());
             case Effect.Released released -> trimmer.released(released.index());
             case Effect.Note(Event event) -> {

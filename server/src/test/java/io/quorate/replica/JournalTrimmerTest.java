@@ -1,14 +1,15 @@
 package io.quorate.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.journal.SegmentBacklog;
 import io.quorate.replica.snapshot.SnapshotLimits;
 
@@ -25,18 +26,8 @@ class JournalTrimmerTest {
         private final List<Long> indexes = new ArrayList<>();
 
         @Override
-        public void persist(GroupId group, Effect.Persist persist) {
-            throw new AssertionError("nobody writes");
-        }
-
-        @Override
-        public void fetch(GroupId group, Effect.FetchEntries fetch) {
-            throw new AssertionError("nobody reads");
-        }
-
-        @Override
-        public void release(GroupId group, long index) {
-            indexes.add(index);
+        public void submit(Request request) {
+            indexes.add(assertInstanceOf(Request.Release.class, request).index());
         }
     }
 

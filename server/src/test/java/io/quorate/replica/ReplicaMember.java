@@ -26,6 +26,7 @@ import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalLimits;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.journal.MemoryDisk;
 import io.quorate.replica.snapshot.SnapshotEvent;
@@ -334,12 +335,20 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
     }
 
     @Override
-    public void persist(GroupId group, Effect.Persist persist) {
+    public void submit(Request request) {
+        switch (request) {
+            case Request.Persist(GroupId _, Effect.Persist persist) -> persist(persist);
+            case Request.Fetch(GroupId _, Effect.FetchEntries fetch) -> fetch(fetch);
+            case Request.Release(GroupId _, long index) -> release(index);
+            case Request.RemoveGroup _ -> throw new AssertionError("a replica removes no group");
+        }
+    }
+
+    private void persist(Effect.Persist persist) {
         persists.add(persist);
     }
 
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
+    private void fetch(Effect.FetchEntries fetch) {
         try {
             mailbox.add(
                     new ReplicaInput.Fetched(
@@ -350,8 +359,7 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
         }
     }
 
-    @Override
-    public void release(GroupId group, long index) {
+    private void release(long index) {
         releasedIndex = index;
         try {
             journal.release(group, index);

@@ -4,6 +4,7 @@ import io.quorate.core.Alarm;
 import io.quorate.core.Timed;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.journal.SegmentBacklog;
 
 import java.util.OptionalLong;
@@ -49,14 +50,14 @@ final class RingFlusher implements Timed {
 
     void catchUp(SegmentBacklog backlog) {
         requestedIndex = Math.max(requestedIndex, backlog.indexBehind(flushBytes));
-        ports.journal().release(group, durableIndex);
+        ports.journal().submit(new Request.Release(group, durableIndex));
     }
 
     void onFlushed(long nowNanos, LogId durable) {
         isFlushing = false;
         if (durable.index() <= durableIndex) retryNanos = OptionalLong.of(nowNanos + RETRY_NANOS);
         durableIndex = Math.max(durableIndex, durable.index());
-        ports.journal().release(group, durableIndex);
+        ports.journal().submit(new Request.Release(group, durableIndex));
     }
 
     @Override

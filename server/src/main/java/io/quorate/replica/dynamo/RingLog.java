@@ -14,6 +14,7 @@ import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.journal.JournalQueue.Request;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -113,7 +114,8 @@ final class RingLog {
             hasHole = false;
         }
         beforeNext.clear();
-        journal.persist(group, new Effect.Persist(lastIndex - recoveredIndex, records));
+        var persist = new Effect.Persist(lastIndex - recoveredIndex, records);
+        journal.submit(new Request.Persist(group, persist));
     }
 
     void onPersisted(long ticket) {
@@ -133,10 +135,9 @@ final class RingLog {
             long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
             if (nextHeld > appliedIndex + 1) {
                 isFetching = true;
-                journal.fetch(
-                        group,
-                        new Effect.FetchEntries(
-                                appliedIndex + 1, appliedIndex + 1, nextHeld - 1, TURN_BYTES_MAX));
+                long from = appliedIndex + 1;
+                var fetch = new Effect.FetchEntries(from, from, nextHeld - 1, TURN_BYTES_MAX);
+                journal.submit(new Request.Fetch(group, fetch));
                 return;
             }
             isStalled = !tryApply(unapplied.element());

@@ -9,6 +9,7 @@ import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.SiteStatus;
+import io.quorate.replica.journal.JournalQueue.Request;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -97,22 +98,10 @@ public final class GroupScheduler implements Mailboxes {
      * ReplicaInput.DiskStall}.
      */
     public JournalPort watched(JournalPort journal) {
-        return new JournalPort() {
-            @Override
-            public void persist(GroupId group, Effect.Persist persist) {
+        return request -> {
+            if (request instanceof Request.Persist(GroupId group, Effect.Persist persist))
                 watchdog.submitted(group, persist.ticket());
-                journal.persist(group, persist);
-            }
-
-            @Override
-            public void fetch(GroupId group, Effect.FetchEntries fetch) {
-                journal.fetch(group, fetch);
-            }
-
-            @Override
-            public void release(GroupId group, long index) {
-                journal.release(group, index);
-            }
+            journal.submit(request);
         };
     }
 

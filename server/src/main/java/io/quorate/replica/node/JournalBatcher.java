@@ -1,7 +1,5 @@
 package io.quorate.replica.node;
 
-import io.quorate.core.engine.Effect;
-import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.journal.JournalQueue.Request;
 
@@ -30,22 +28,8 @@ public final class JournalBatcher implements JournalPort {
     }
 
     @Override
-    public void persist(GroupId group, Effect.Persist persist) {
-        post(new Request.Persist(group, persist));
-    }
-
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
-        post(new Request.Fetch(group, fetch));
-    }
-
-    @Override
-    public void release(GroupId group, long index) {
-        post(new Request.Release(group, index));
-    }
-
-    private void post(Request post) {
-        batch.add(post);
+    public void submit(Request request) {
+        batch.add(request);
         if (!hasTurnsLeft.getAsBoolean()) flush();
     }
 

@@ -16,6 +16,7 @@ import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.journal.SegmentBacklog;
 import io.quorate.replica.node.JournalBatcher;
 
@@ -105,9 +106,12 @@ class JournalThreadTest {
     @Test
     void whatWasAcknowledgedIsThereAfterAReopening() throws Exception {
         try (var thread = thread(FileDisk.open(directory))) {
-            for (int i = 1; i <= 5_000; i++) to(thread).persist(G1, persist(i));
+            for (int i = 1; i <= 5_000; i++) to(thread).submit(new Request.Persist(G1, persist(i)));
             ears.until(new Told.Persisted(G1, 5_000));
-            to(thread).fetch(G1, new Effect.FetchEntries(1, 4_999, 6_000, 1 << 20));
+            to(thread)
+                    .submit(
+                            new Request.Fetch(
+                                    G1, new Effect.FetchEntries(1, 4_999, 6_000, 1 << 20)));
             ears.until(new Told.Fetched(G1, 1, List.of(entry(4_999), entry(5_000))));
         }
         try (Journal journal = Journal.open(FileDisk.open(directory), SMALL)) {
@@ -122,8 +126,8 @@ class JournalThreadTest {
         var disk = new FaultyDisk(FileDisk.open(directory));
         try (var thread = new JournalThread(Journal.open(disk, SMALL), NEVER_FULL, ears)) {
             for (int i = 1; i <= 20; i++) {
-                to(thread).persist(G1, persist(i));
-                to(thread).persist(G2, persist(i));
+                to(thread).submit(new Request.Persist(G1, persist(i)));
+                to(thread).submit(new Request.Persist(G2, persist(i)));
             }
             thread.start();
             Told.Persisted first = assertInstanceOf(Told.Persisted.class, ears.next());
@@ -138,7 +142,7 @@ class JournalThreadTest {
         try (var thread =
                 new JournalThread(
                         Journal.open(FileDisk.open(directory), SMALL), NEVER_FULL, ears)) {
-            to(thread).persist(G1, persist(1));
+            to(thread).submit(new Request.Persist(G1, persist(1)));
             thread.halt();
             thread.start();
         }
@@ -157,16 +161,16 @@ class JournalThreadTest {
         disk.full(true);
         try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
-            to(thread).persist(G1, persist(1));
+            to(thread).submit(new Request.Persist(G1, persist(1)));
             ears.until(new Told.Persisted(G1, 1));
             ears.next();
             forces = disk.syncs();
             disk.failNextSync();
-            to(thread).persist(G1, persist(2));
+            to(thread).submit(new Request.Persist(G1, persist(2)));
             IOException cause = assertInstanceOf(IOException.class, failed().cause());
             assertEquals("Input/output error", cause.getMessage());
-            to(thread).persist(G1, persist(3));
-            to(thread).fetch(G1, new Effect.FetchEntries(1, 1, 1, 1));
+            to(thread).submit(new Request.Persist(G1, persist(3)));
+            to(thread).submit(new Request.Fetch(G1, new Effect.FetchEntries(1, 1, 1, 1)));
         }
         assertEquals(forces + 1, disk.syncs(), "a failed force is not tried again");
         assertEquals(List.of(), List.copyOf(ears.told));
@@ -180,9 +184,9 @@ class JournalThreadTest {
         try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
             disk.failNextWrite();
-            to(thread).persist(G1, persist(1));
+            to(thread).submit(new Request.Persist(G1, persist(1)));
             failed();
-            to(thread).persist(G1, persist(2));
+            to(thread).submit(new Request.Persist(G1, persist(2)));
         }
         assertEquals(List.of(), List.copyOf(ears.told));
     }
@@ -190,11 +194,16 @@ class JournalThreadTest {
     @Test
     void aBrokenInvariantIsReportedAsAFailure() throws Exception {
         try (var thread = thread(FileDisk.open(directory))) {
-            to(thread).persist(G1, persist(1));
+            to(thread).submit(new Request.Persist(G1, persist(1)));
             ears.until(new Told.Persisted(G1, 1));
             ears.next();
-            to(thread).release(G1, 1);
-            to(thread).persist(G1, new Effect.Persist(2, List.of(new JournalRecord.Truncated(1))));
+            to(thread).submit(new Request.Release(G1, 1));
+            to(thread)
+                    .submit(
+                            new Request.Persist(
+                                    G1,
+                                    new Effect.Persist(
+                                            2, List.of(new JournalRecord.Truncated(1)))));
             assertInstanceOf(InvariantViolation.class, failed().cause());
         }
     }
@@ -207,11 +216,11 @@ class JournalThreadTest {
         try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
             int last = 2_000;
-            for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
-            to(thread).fetch(G1, new Effect.FetchEntries(7, 1, 1, 1));
+            for (int i = 1; i <= last; i++) to(thread).submit(new Request.Persist(G1, persist(i)));
+            to(thread).submit(new Request.Fetch(G1, new Effect.FetchEntries(7, 1, 1, 1)));
             List<Told> told = ears.until(new Told.Fetched(G1, 7, List.of(entry(1))));
             assertTrue(lastPersisted(told) > 100, "written while there was room: " + told);
-            to(thread).fetch(G1, new Effect.FetchEntries(8, last, last, 1));
+            to(thread).submit(new Request.Fetch(G1, new Effect.FetchEntries(8, last, last, 1)));
             told = ears.until(new Told.Fetched(G1, 8, List.of()));
             assertTrue(lastPersisted(told) < last, "a full segment makes writes wait: " + told);
             disk.full(false);
@@ -232,17 +241,20 @@ class JournalThreadTest {
         var base = new LogId(9, last + 10);
         try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
             ears.until(new Told.Room(false));
-            for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
+            for (int i = 1; i <= last; i++) to(thread).submit(new Request.Persist(G1, persist(i)));
             to(thread)
-                    .persist(
-                            G1,
-                            new Effect.Persist(
-                                    last + 1, List.of(new JournalRecord.Truncated(last))));
+                    .submit(
+                            new Request.Persist(
+                                    G1,
+                                    new Effect.Persist(
+                                            last + 1, List.of(new JournalRecord.Truncated(last)))));
             to(thread)
-                    .persist(
-                            G1,
-                            new Effect.Persist(last + 2, List.of(new JournalRecord.Rebased(base))));
-            to(thread).release(G1, base.index());
+                    .submit(
+                            new Request.Persist(
+                                    G1,
+                                    new Effect.Persist(
+                                            last + 2, List.of(new JournalRecord.Rebased(base)))));
+            to(thread).submit(new Request.Release(G1, base.index()));
             disk.full(false);
             ears.until(new Told.Persisted(G1, last + 2));
         }
@@ -255,10 +267,10 @@ class JournalThreadTest {
     void whatWasReleasedGivesItsSegmentsBack() throws Exception {
         Journal journal = Journal.open(FileDisk.open(directory), SMALL);
         try (var thread = new JournalThread(journal, NEVER_FULL, ears).start()) {
-            for (int i = 1; i <= 5_000; i++) to(thread).persist(G1, persist(i));
+            for (int i = 1; i <= 5_000; i++) to(thread).submit(new Request.Persist(G1, persist(i)));
             ears.until(new Told.Persisted(G1, 5_000));
-            to(thread).release(G1, 5_000);
-            to(thread).fetch(G1, new Effect.FetchEntries(1, 5_000, 5_000, 1));
+            to(thread).submit(new Request.Release(G1, 5_000));
+            to(thread).submit(new Request.Fetch(G1, new Effect.FetchEntries(1, 5_000, 5_000, 1)));
             ears.until(new Told.Fetched(G1, 1, List.of()));
         }
         assertEquals(SMALL.segmentBytes(), journal.bytes());
@@ -270,7 +282,7 @@ class JournalThreadTest {
         var disk = new FaultyDisk(FileDisk.open(directory));
         var thread = thread(disk);
         disk.syncsWaitFor(gate);
-        for (int i = 1; i <= 50; i++) to(thread).persist(G1, persist(i));
+        for (int i = 1; i <= 50; i++) to(thread).submit(new Request.Persist(G1, persist(i)));
         Thread closing = Thread.ofPlatform().start(() -> close(thread));
         gate.countDown();
         closing.join();

@@ -38,6 +38,7 @@ import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.storage.ManualTaskRunner;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
@@ -128,13 +129,7 @@ class NodeLoopTest {
     /** Nothing gets as far as these. */
     private static final class Unreached implements JournalPort, Outbox, ReplicaObserver {
         @Override
-        public void persist(GroupId group, Effect.Persist persist) {}
-
-        @Override
-        public void fetch(GroupId group, Effect.FetchEntries fetch) {}
-
-        @Override
-        public void release(GroupId group, long index) {}
+        public void submit(Request request) {}
 
         @Override
         public void send(GroupId group, NodeId to, PeerMessage message) {}

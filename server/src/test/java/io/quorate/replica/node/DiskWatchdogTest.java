@@ -8,6 +8,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.journal.JournalQueue.Request;
 
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +59,7 @@ final class DiskWatchdogTest {
     }
 
     private void persist(GroupId group, long ticket) {
-        journal.persist(group, new Effect.Persist(ticket, List.of()));
+        journal.submit(new Request.Persist(group, new Effect.Persist(ticket, List.of())));
     }
 
     private void run(long millis) {

@@ -34,7 +34,7 @@ final class JournalBatcherTest {
         @Override
         public void turn(long begun, Queue<ReplicaInput> inputs) {
             inputs.clear();
-            posts.release(group, 1);
+            posts.submit(new Request.Release(group, 1));
             now += turnNanos;
         }
 

@@ -4,6 +4,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.simulation.world.World;
 
@@ -25,21 +26,28 @@ record CheckedJournal(
         implements JournalPort {
 
     @Override
-    public void persist(GroupId group, Effect.Persist persist) {
+    public void submit(Request request) {
+        switch (request) {
+            case Request.Persist(GroupId group, Effect.Persist persist) -> persist(group, persist);
+            case Request.Fetch(GroupId group, Effect.FetchEntries fetch) -> fetch(group, fetch);
+            case Request.Release(GroupId group, long index) -> release(group, index);
+            case Request.RemoveGroup _ -> throw new AssertionError("a replica removes no group");
+        }
+    }
+
+    private void persist(GroupId group, Effect.Persist persist) {
         process.host().crashPoint();
         world.event("persists", process.host().index(), persist.ticket(), persist);
         onPersist.accept(persist);
-        process.durability().persist(group, persist);
+        process.durability().submit(new Request.Persist(group, persist));
     }
 
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
+    private void fetch(GroupId group, Effect.FetchEntries fetch) {
         process.host().crashPoint();
-        process.durability().fetch(group, fetch);
+        process.durability().submit(new Request.Fetch(group, fetch));
     }
 
-    @Override
-    public void release(GroupId group, long index) {
+    private void release(GroupId group, long index) {
         process.host().crashPoint();
         InvariantViolation.require(
                 index <= directories.durableApplied().index(),
@@ -49,6 +57,6 @@ record CheckedJournal(
                 group,
                 directories.durableApplied());
         onRelease.run();
-        process.durability().release(group, index);
+        process.durability().submit(new Request.Release(group, index));
     }
 }

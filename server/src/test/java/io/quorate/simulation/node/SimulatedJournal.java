@@ -1,6 +1,5 @@
 package io.quorate.simulation.node;
 
-import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.JournalPort;
@@ -80,32 +79,18 @@ public final class SimulatedJournal implements JournalPort, JournalResponses {
         work = new JournalQueue(journal, this.new Preparing(), this);
     }
 
-    @Override
-    public void persist(GroupId group, Effect.Persist persist) {
-        post(new Request.Persist(group, persist));
-    }
-
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
-        post(new Request.Fetch(group, fetch));
-    }
-
-    @Override
-    public void release(GroupId group, long index) {
-        post(new Request.Release(group, index));
-    }
-
     /** For work that is done before the actor begins. */
     public Journal files() {
         return journal;
     }
 
     void forget(GroupId group) {
-        post(new Request.RemoveGroup(group));
+        submit(new Request.RemoveGroup(group));
     }
 
-    private void post(Request post) {
-        arrivals.add(post);
+    @Override
+    public void submit(Request request) {
+        arrivals.add(request);
         wake();
     }
 

@@ -21,6 +21,7 @@ import io.quorate.replica.dynamo.RedoFragments;
 import io.quorate.replica.dynamo.RingPorts;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.dynamo.RingStore;
+import io.quorate.replica.journal.JournalQueue.Request;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -136,7 +137,16 @@ final class RingProcess implements JournalPort, Outbox {
     }
 
     @Override
-    public void persist(GroupId group, Effect.Persist persist) {
+    public void submit(Request request) {
+        switch (request) {
+            case Request.Persist(GroupId _, Effect.Persist persist) -> persist(persist);
+            case Request.Fetch(GroupId _, Effect.FetchEntries fetch) -> fetch(fetch);
+            case Request.Release(GroupId _, long index) -> release(index);
+            case Request.RemoveGroup _ -> throw new AssertionError("a replica removes no group");
+        }
+    }
+
+    private void persist(Effect.Persist persist) {
         if (unsynced.isEmpty()) within(cluster.fsyncMillis, this::sync);
         unsynced.add(persist);
         redo(persist, submitted).ifPresent(redo -> cluster.observer.submitted(node, redo));
@@ -175,15 +185,13 @@ final class RingProcess implements JournalPort, Outbox {
         return Optional.empty();
     }
 
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
+    private void fetch(Effect.FetchEntries fetch) {
         List<Entry> entries =
                 node.disk.entries(fetch.from(), Math.min(fetch.to(), fetch.from() + FETCHED_MAX));
         within(2, () -> post(new ReplicaInput.Fetched(fetch.ticket(), entries)));
     }
 
-    @Override
-    public void release(GroupId group, long index) {
+    private void release(long index) {
         node.disk.release(index);
     }
 
