@@ -7,7 +7,6 @@ import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
@@ -29,11 +28,7 @@ final class BatchEncoder {
      */
     BatchEncoder(int bytesMax) {
         this.bytesMax = bytesMax;
-        this.buffer = allocate(Math.min(bytesMax, FIRST_BYTES));
-    }
-
-    private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        this.buffer = JournalFormat.allocate(Math.min(bytesMax, FIRST_BYTES));
     }
 
     /** Begins a batch, and drops the content of the buffer. */
@@ -64,11 +59,17 @@ final class BatchEncoder {
     void record(GroupId group, JournalRecord record) {
         switch (record) {
             case JournalRecord.Promised promised -> promise(group, promised.hardState());
-            case JournalRecord.Truncated truncated -> truncateSuffix(group, truncated.from());
-            case JournalRecord.Rebased rebased -> rebase(group, rebased.base());
-            case JournalRecord.Repaired repaired ->
-                    header(group.value(), JournalFormat.REPAIRED, (byte) 0, 0);
-            case JournalRecord.Reaccepted run -> reaccepted(group, run);
+            case JournalRecord.Truncated(long from) ->
+                    header(group, JournalFormat.TRUNCATE_SUFFIX, 8).putLong(from);
+            case JournalRecord.Rebased(LogId base) -> {
+                header(group, JournalFormat.REBASE, 16);
+                buffer.putLong(base.index()).putLong(base.term());
+            }
+            case JournalRecord.Repaired _ -> header(group, JournalFormat.REPAIRED, 0);
+            case JournalRecord.Reaccepted(long first, long last, long round) -> {
+                header(group, JournalFormat.REACCEPTED, JournalFormat.REACCEPTED_BODY_BYTES);
+                buffer.putLong(first).putLong(last).putLong(round);
+            }
             case JournalRecord.Learned(long index) -> learned(group, index);
             case JournalRecord.Committed(long index) -> committed(group, index);
             case JournalRecord.Superseded(long index) -> compactionPoint(group, index);
@@ -89,39 +90,18 @@ final class BatchEncoder {
         highestRound = Math.max(highestRound, promise.round());
         String name = promise.node().map(node -> node.name()).orElse("");
         int at = buffer.position();
-        header(group.value(), JournalFormat.PROMISE, (byte) 0, 8 + name.length());
+        header(group, JournalFormat.PROMISE, 8 + name.length());
         buffer.putShort(
                 at + JournalFormat.RECORD_QUIET, JournalFormat.quiet(promise.leasePromiseNanos()));
         buffer.putLong(promise.round()).put(name.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private void truncateSuffix(GroupId group, long from) {
-        header(group.value(), JournalFormat.TRUNCATE_SUFFIX, (byte) 0, 8);
-        buffer.putLong(from);
-    }
-
     void compactionPoint(GroupId group, long index) {
-        header(group.value(), JournalFormat.COMPACTION_POINT, (byte) 0, 8);
-        buffer.putLong(index);
-    }
-
-    private void rebase(GroupId group, LogId base) {
-        header(group.value(), JournalFormat.REBASE, (byte) 0, 16);
-        buffer.putLong(base.index()).putLong(base.term());
-    }
-
-    private void reaccepted(GroupId group, JournalRecord.Reaccepted run) {
-        header(
-                group.value(),
-                JournalFormat.REACCEPTED,
-                (byte) 0,
-                JournalFormat.REACCEPTED_BODY_BYTES);
-        buffer.putLong(run.first()).putLong(run.last()).putLong(run.round());
+        header(group, JournalFormat.COMPACTION_POINT, 8).putLong(index);
     }
 
     void learned(GroupId group, long index) {
-        header(group.value(), JournalFormat.LEARNED, (byte) 0, 8);
-        buffer.putLong(index);
+        header(group, JournalFormat.LEARNED, 8).putLong(index);
     }
 
     /**
@@ -129,17 +109,12 @@ final class BatchEncoder {
      * index is 0, so that no entry is dropped.
      */
     void committed(GroupId group, long index) {
-        header(
-                group.value(),
-                JournalFormat.COMPACTION_POINT,
-                (byte) 0,
-                JournalFormat.COMMITTED_BODY_BYTES);
+        header(group, JournalFormat.COMPACTION_POINT, JournalFormat.COMMITTED_BODY_BYTES);
         buffer.putLong(0).putLong(index);
     }
 
     void oldestSegment(long number) {
-        header(0, JournalFormat.OLDEST_SEGMENT, (byte) 0, 8);
-        buffer.putLong(number);
+        header(0, JournalFormat.OLDEST_SEGMENT, (byte) 0, 8).putLong(number);
     }
 
     /**
@@ -147,22 +122,24 @@ final class BatchEncoder {
      * given batch, the last one before the hole.
      */
     void resumed(long afterSequence, long round) {
-        header(0, JournalFormat.RESUMED, (byte) 0, 16);
-        buffer.putLong(afterSequence).putLong(round);
+        header(0, JournalFormat.RESUMED, (byte) 0, 16).putLong(afterSequence).putLong(round);
     }
 
-    private void header(int group, byte kind, byte entryKind, int body) {
+    private ByteBuffer header(GroupId group, byte kind, int body) {
+        return header(group.value(), kind, (byte) 0, body);
+    }
+
+    /** Writes a record's header, and returns the buffer with space for a body of this size. */
+    private ByteBuffer header(int group, byte kind, byte entryKind, int body) {
         reserve(JournalFormat.RECORD_HEADER_BYTES + body);
-        buffer.putInt(body).put(kind).put(entryKind).putShort((short) 0).putInt(group);
+        return buffer.putInt(body).put(kind).put(entryKind).putShort((short) 0).putInt(group);
     }
 
     private void reserve(int bytes) {
         if (buffer.remaining() >= bytes + TAIL_BYTES) return;
-        int wanted =
-                Math.max(
-                        buffer.position() + bytes + TAIL_BYTES,
-                        Math.min(2 * buffer.capacity(), bytesMax));
-        ByteBuffer larger = allocate(wanted);
+        int doubled = Math.min(2 * buffer.capacity(), bytesMax);
+        int wanted = Math.max(buffer.position() + bytes + TAIL_BYTES, doubled);
+        ByteBuffer larger = JournalFormat.allocate(wanted);
         larger.put(buffer.flip());
         buffer = larger;
     }
@@ -189,20 +166,11 @@ final class BatchEncoder {
         buffer.putInt(JournalFormat.BATCH_PREVIOUS_CRC, previousCrc);
         long round = Math.max(roundBefore, highestRound);
         buffer.putLong(JournalFormat.BATCH_ROUND, round);
-        int sum = crc(crc, buffer, 0, end);
+        int sum = JournalFormat.crc(crc, buffer, 0, end, JournalFormat.BATCH_CRC);
         buffer.putInt(JournalFormat.BATCH_CRC, sum);
         while (buffer.position() < JournalFormat.align(end)) buffer.put((byte) 0);
         buffer.putLong(identity + sequence);
         buffer.flip();
         return new Sealed(buffer, sum, round);
-    }
-
-    /** The checksum of a batch in a buffer, between two positions. */
-    static int crc(CRC32C crc, ByteBuffer buffer, int from, int to) {
-        ByteBuffer view = buffer.duplicate();
-        crc.reset();
-        crc.update(view.limit(from + JournalFormat.BATCH_CRC).position(from));
-        crc.update(view.limit(to).position(from + JournalFormat.BATCH_CRC + 4));
-        return (int) crc.getValue();
     }
 }

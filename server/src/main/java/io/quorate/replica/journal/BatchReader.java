@@ -2,7 +2,6 @@ package io.quorate.replica.journal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
@@ -17,7 +16,7 @@ final class BatchReader {
 
     private final long identity;
     private final CRC32C crc = new CRC32C();
-    private ByteBuffer window = allocate(0);
+    private ByteBuffer window = JournalFormat.allocate(0);
 
     private Segment segment;
     private int windowAt;
@@ -31,10 +30,6 @@ final class BatchReader {
 
     BatchReader(long identity) {
         this.identity = identity;
-    }
-
-    private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Switches to a segment, and discards the buffered bytes, which may be stale. */
@@ -64,7 +59,8 @@ final class BatchReader {
         moveWindow(offset, JournalFormat.batchBytes(whole));
         header = at(offset);
         int claimed = window.getInt(header + JournalFormat.BATCH_CRC);
-        if (BatchEncoder.crc(crc, window, header, header + whole) != claimed) return false;
+        int computed = JournalFormat.crc(crc, window, header, whole, JournalFormat.BATCH_CRC);
+        if (computed != claimed) return false;
         sequence = window.getLong(header + JournalFormat.BATCH_SEQUENCE);
         if (window.getLong(header + JournalFormat.align(whole)) != identity + sequence)
             return false;
@@ -80,7 +76,7 @@ final class BatchReader {
     void moveWindow(int offset, int bytes) throws IOException {
         if (offset >= windowAt && offset + bytes <= windowAt + window.limit()) return;
         int wanted = Math.min(Math.max(bytes, WINDOW_BYTES), segment.bytes - offset);
-        if (window.capacity() < wanted) window = allocate(wanted);
+        if (window.capacity() < wanted) window = JournalFormat.allocate(wanted);
         window.clear().limit(wanted);
         int read = segment.file.read(offset, window);
         window.position(0).limit(wanted);
@@ -100,10 +96,6 @@ final class BatchReader {
     /** Converts a segment offset to a position in the window. */
     int at(int offset) {
         return offset - windowAt;
-    }
-
-    Segment segment() {
-        return segment;
     }
 
     /** Where the loaded batch's records begin. */

@@ -22,24 +22,11 @@ final class EntryReader {
     }
 
     /**
-     * Reads a group's stored entries between two indexes, skipping gaps.
+     * Reads a group's entries up to the first gap; none if the first entry is missing.
      *
      * @param bytesMax the size limit, by {@link Entry#bytes}; a single entry may be larger
      */
     List<Entry> read(GroupId group, GroupIndex log, long from, long to, long bytesMax)
-            throws IOException, JournalCorruptException {
-        List<Entry> entries = new ArrayList<>();
-        long left = bytesMax;
-        Extent extent = log.at(from);
-        while (extent != null && extent.first <= to && left >= 0) {
-            left = read(group, extent, Math.max(extent.first, from), to, left, entries);
-            extent = log.at(extent.last + 1);
-        }
-        return entries;
-    }
-
-    /** Reads a group's entries up to the first gap; none if the first entry is missing. */
-    List<Entry> readWithoutGap(GroupId group, GroupIndex log, long from, long to, long bytesMax)
             throws IOException, JournalCorruptException {
         List<Entry> entries = new ArrayList<>();
         long next = from;
@@ -56,7 +43,7 @@ final class EntryReader {
     /** Whether the journal has an entry with exactly this index and term. */
     boolean holds(GroupId group, GroupIndex log, LogId id)
             throws IOException, JournalCorruptException {
-        List<Entry> there = readWithoutGap(group, log, id.index(), id.index(), 1);
+        List<Entry> there = read(group, log, id.index(), id.index(), 1);
         return !there.isEmpty() && there.getFirst().id().equals(id);
     }
 

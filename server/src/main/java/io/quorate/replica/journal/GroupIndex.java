@@ -8,7 +8,6 @@ import io.quorate.core.engine.JournalHole;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,14 +30,21 @@ final class GroupIndex {
      */
     private static final int SPAN_BYTES = 1 << 20;
 
+    /** The loss of journal records from which this group has not recovered yet, if any. */
+    Optional<JournalHole> hole;
+
+    /** Whether the journal has any record of this group. */
+    boolean isRecorded;
+
+    /** The commit index of a log without gaps (Raft). */
+    long committed;
+
     private final TreeMap<Long, Extent> extents = new TreeMap<>();
     private HardState promise = HardState.NONE;
-    private Optional<JournalHole> hole;
+
     private long released;
-    private boolean isRecorded;
 
     private OptionalLong learned = OptionalLong.empty();
-    private long committed;
 
     /** Multi-Paxos: by index, the rounds of re-accepted entries that are not known to be chosen. */
     private final TreeMap<Long, Long> rounds = new TreeMap<>();
@@ -60,11 +66,6 @@ final class GroupIndex {
 
     HardState promise() {
         return promise;
-    }
-
-    /** The journal loss from which this group has not recovered yet, if any. */
-    Optional<JournalHole> hole() {
-        return hole;
     }
 
     /** The compaction point: entries up to this index were released, and are not indexed. */
@@ -101,15 +102,6 @@ final class GroupIndex {
         return indexes;
     }
 
-    /** Whether the journal has any record of this group. */
-    boolean isRecorded() {
-        return isRecorded;
-    }
-
-    void recorded() {
-        isRecorded = true;
-    }
-
     void promised(HardState given) {
         promise = given;
     }
@@ -117,11 +109,6 @@ final class GroupIndex {
     /** Closes the open extent at a gap between batches, so that no extent spans the gap. */
     void markGap() {
         openExtent = null;
-    }
-
-    /** Records that the log resumes from before a hole, and may have lost entries. */
-    void resumed(JournalHole lost) {
-        hole = Optional.of(lost);
     }
 
     /** The commit index of a log that may have gaps (Paxos); empty if the engine records none. */
@@ -134,25 +121,12 @@ final class GroupIndex {
         rounds.headMap(index, true).clear();
     }
 
-    /** The commit index of a log without gaps (Raft). */
-    long committed() {
-        return committed;
-    }
-
-    void committed(long index) {
-        committed = index;
-    }
-
     void reaccepted(long first, long last, long round) {
         for (long index = first; index <= last; index++) rounds.put(index, round);
     }
 
     AcceptedRounds acceptances() {
         return new AcceptedRounds(learned.orElse(committed), new TreeMap<>(rounds));
-    }
-
-    void repaired() {
-        hole = Optional.empty();
     }
 
     /** Indexes an entry that lies between two offsets of a segment. */
@@ -225,17 +199,11 @@ final class GroupIndex {
     void release(long index) {
         if (index <= released) return;
         released = index;
-        Iterator<Extent> oldest = extents.values().iterator();
-        Extent cut = null;
-        while (oldest.hasNext()) {
-            Extent extent = oldest.next();
-            if (extent.first > index) break;
-            oldest.remove();
-            extent.segment.extents--;
-            if (extent == openExtent) openExtent = null;
-            if (extent.last > index) cut = extent.part(index + 1, extent.last);
+        while (!extents.isEmpty() && extents.firstKey() <= index) {
+            Extent oldest = extents.firstEntry().getValue();
+            remove(oldest);
+            if (oldest.last > index) add(oldest.part(index + 1, oldest.last));
         }
-        if (cut != null) add(cut);
     }
 
     /** Drops all entries, and restarts the log after an index. */

@@ -79,13 +79,8 @@ public final class Journal implements AutoCloseable {
     public static Journal open(Disk disk, JournalLimits limits, ExpectedJournal expected)
             throws IOException, JournalCorruptException, JournalVersionException {
         JournalRecovery.Found found = JournalRecovery.run(disk, expected);
-        boolean isNew = found.segments().isEmpty();
-        if (isNew) {
-            var none = new JournalIndex();
-            found = new JournalRecovery.Found(disk.newIdentity(), List.of(), none, 0, 0, List.of());
-        }
         var journal = new Journal(disk, limits, found);
-        if (isNew) journal.roll();
+        if (found.segments().isEmpty()) journal.roll();
         else journal.current = found.segments().getLast();
         return journal;
     }
@@ -118,8 +113,7 @@ public final class Journal implements AutoCloseable {
      * @throws JournalCorruptException if the journal has a hole
      */
     public void requireNoHole() throws JournalCorruptException {
-        if (groups.isComplete()) return;
-        throw JournalCorruptException.beyondRepair(holes);
+        if (!groups.isComplete()) throw JournalCorruptException.beyondRepair(holes);
     }
 
     /**
@@ -155,7 +149,7 @@ public final class Journal implements AutoCloseable {
                 skipped,
                 tail.entries(),
                 follows,
-                log.hole(),
+                log.hole,
                 log.acceptances());
     }
 
@@ -183,25 +177,15 @@ public final class Journal implements AutoCloseable {
     }
 
     private void stage(GroupId group, JournalRecord record) throws IOException {
-        switch (record) {
-            case JournalRecord.Written(List<Entry> entries) -> {
-                for (Entry entry : entries) {
-                    ensureBatchCapacity(JournalFormat.entryBytes(entry));
-                    encoder.entry(group, entry);
-                }
-                return;
+        if (record instanceof JournalRecord.Written(List<Entry> entries)) {
+            for (Entry entry : entries) {
+                ensureBatchCapacity(JournalFormat.entryBytes(entry));
+                encoder.entry(group, entry);
             }
-            case JournalRecord.Truncated _,
-                    JournalRecord.Rebased _,
-                    JournalRecord.Promised _,
-                    JournalRecord.Repaired _,
-                    JournalRecord.Reaccepted _,
-                    JournalRecord.Learned _,
-                    JournalRecord.Committed _,
-                    JournalRecord.Superseded _ -> {}
+        } else {
+            ensureBatchCapacity((int) JournalFormat.recordsBytes(record));
+            encoder.record(group, record);
         }
-        ensureBatchCapacity((int) JournalFormat.recordsBytes(record));
-        encoder.record(group, record);
     }
 
     /**
@@ -280,11 +264,11 @@ public final class Journal implements AutoCloseable {
         try {
             long number = current == null ? 1 : current.number + 1;
             String name = JournalFormat.segmentName(number);
-            var segment = new Segment(number, name, next.file, next.bytes);
-            next.file.write(0, new SegmentHeader(identity, number, next.bytes).encode());
+            var segment = new Segment(number, name, next.file(), next.bytes());
+            next.file().write(0, new SegmentHeader(identity, number, next.bytes()).encode());
             append(segment, groups.encodeCheckpoint(ownEncoder, segments.oldest()));
-            next.file.sync();
-            disk.rename(next.name, name);
+            next.file().sync();
+            disk.rename(next.name(), name);
             disk.syncDirectory();
             if (current != null) {
                 current.file.write(current.end, SegmentEndMarker.encode(identity, number));
@@ -356,7 +340,7 @@ public final class Journal implements AutoCloseable {
     public List<Entry> read(GroupId group, long from, long to, int bytesMax)
             throws IOException, JournalCorruptException {
         requireNotFailed();
-        return reader.readWithoutGap(group, groups.peek(group), from, to, bytesMax);
+        return reader.read(group, groups.peek(group), from, to, bytesMax);
     }
 
     /** The index of a group's first stored entry, or one past the last if there is none. */
@@ -415,6 +399,6 @@ public final class Journal implements AutoCloseable {
     public void close() throws IOException {
         hasFailed = true;
         segments.close();
-        if (spare != null) spare.file.close();
+        if (spare != null) spare.file().close();
     }
 }

@@ -31,12 +31,10 @@ public final class JournalCorruptException extends Exception {
     /** The journal is empty, although the state machine has entries. */
     static JournalCorruptException lost(GroupId group, LogId base) {
         return because(
-                "it is empty, although the state machine of group "
-                        + group.value()
-                        + " has applied "
-                        + base.index()
-                        + " entries: the journal was lost, and with it the votes and entries that"
-                        + " this node has acknowledged");
+                "it is empty, although the state machine of group %s has applied %s entries: the"
+                        + " journal was lost, and with it the votes and entries that this node has"
+                        + " acknowledged",
+                group.value(), base.index());
     }
 
     /** The node had a journal, and it is missing. */
@@ -51,39 +49,34 @@ public final class JournalCorruptException extends Exception {
      */
     static JournalCorruptException notInRoster(GroupId group) {
         return because(
-                "it has records of group "
-                        + group.value()
-                        + ", so the file 'roster' is missing or too old");
+                "it has records of group %s, so the file 'roster' is missing or too old",
+                group.value());
     }
 
     /** The directory holds a different journal than the one that this node wrote. */
     static JournalCorruptException wrongIdentity(long found, long expected) {
         return because(
-                "this is journal "
-                        + Long.toHexString(found)
-                        + ", and this node needs journal "
-                        + Long.toHexString(expected)
-                        + ", which has the votes and entries that it has acknowledged");
+                "this is journal %x, and this node needs journal %x, which has the votes and"
+                        + " entries that it has acknowledged",
+                found, expected);
     }
 
     /** Entries between the state machine and the beginning of the log are missing. */
     static JournalCorruptException gapAfterState(GroupId group, long released, LogId base) {
         return because(
-                "group "
-                        + group.value()
-                        + " begins after entry "
-                        + released
-                        + ", but its state machine has durably applied only entry "
-                        + base.index());
+                "group %s begins after entry %s, but its state machine has durably applied only"
+                        + " entry %s",
+                group.value(), released, base.index());
     }
 
     /** The journal lost records, and no other member can send them again. */
     static JournalCorruptException beyondRepair(List<String> holes) {
-        return because("no other voter can repair it: " + String.join("; ", holes));
+        return because("no other voter can repair it: %s", String.join("; ", holes));
     }
 
-    private static JournalCorruptException because(String what) {
-        return new JournalCorruptException("journal: " + what + ". " + WHAT_TO_DO);
+    private static JournalCorruptException because(String format, Object... facts) {
+        return new JournalCorruptException(
+                "journal: " + format.formatted(facts) + ". " + WHAT_TO_DO);
     }
 
     private static final String WHAT_TO_DO =

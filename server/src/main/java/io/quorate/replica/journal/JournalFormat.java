@@ -4,9 +4,14 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 
 /**
  * The binary format of the journal (write-ahead log). All numbers are little-endian. {@code
@@ -134,8 +139,7 @@ final class JournalFormat {
     /** Bytes of an entry's body before its payload. */
     static final int ENTRY_BODY_BYTES = 16;
 
-    private static final String SEGMENT_PREFIX = "segment-";
-    private static final String SEGMENT_SUFFIX = ".journal";
+    private static final Pattern SEGMENT_NAME = Pattern.compile("segment-([0-9]{16})\\.journal");
     private static final String TEMP_SUFFIX = ".tmp";
 
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
@@ -148,19 +152,13 @@ final class JournalFormat {
     private JournalFormat() {}
 
     static String segmentName(long number) {
-        return String.format(Locale.ROOT, "%s%016d%s", SEGMENT_PREFIX, number, SEGMENT_SUFFIX);
+        return String.format(Locale.ROOT, "segment-%016d.journal", number);
     }
 
     /** Parses a segment's number from its file name; empty for any other file. */
     static Optional<Long> segmentNumber(String name) {
-        int digits = name.length() - SEGMENT_PREFIX.length() - SEGMENT_SUFFIX.length();
-        if (digits != 16) return Optional.empty();
-        if (!name.startsWith(SEGMENT_PREFIX) || !name.endsWith(SEGMENT_SUFFIX)) {
-            return Optional.empty();
-        }
-        String number = name.substring(SEGMENT_PREFIX.length(), SEGMENT_PREFIX.length() + digits);
-        if (!number.chars().allMatch(c -> c >= '0' && c <= '9')) return Optional.empty();
-        return Optional.of(Long.parseLong(number));
+        Matcher match = SEGMENT_NAME.matcher(name);
+        return match.matches() ? Optional.of(Long.parseLong(match.group(1))) : Optional.empty();
     }
 
     /** The name of a segment while it is being prepared. */
@@ -193,26 +191,26 @@ final class JournalFormat {
         return align(bytes) + BATCH_TRAILER_BYTES;
     }
 
+    /** A direct buffer in the journal's byte order. */
+    static ByteBuffer allocate(int bytes) {
+        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** The checksum of the bytes at a position, without the checksum at offset {@code field}. */
+    static int crc(CRC32C crc, ByteBuffer buffer, int at, int bytes, int field) {
+        ByteBuffer view = buffer.duplicate();
+        crc.reset();
+        crc.update(view.limit(at + field).position(at));
+        crc.update(view.limit(at + bytes).position(at + field + Integer.BYTES));
+        return (int) crc.getValue();
+    }
+
     static int align(int bytes) {
         return (bytes + 7) & ~7;
     }
 
     static int entryBytes(Entry entry) {
         return RECORD_HEADER_BYTES + ENTRY_BODY_BYTES + entry.payload().size();
-    }
-
-    static int promiseBytes(HardState promise) {
-        return RECORD_HEADER_BYTES + 8 + promise.node().map(n -> n.name().length()).orElse(0);
-    }
-
-    /** Bytes of a record whose body is one number. */
-    static int numberBytes() {
-        return RECORD_HEADER_BYTES + 8;
-    }
-
-    /** Bytes of a record whose body is the id of an entry. */
-    static int idBytes() {
-        return RECORD_HEADER_BYTES + 16;
     }
 
     static long recordsBytes(List<JournalRecord> records) {
@@ -224,13 +222,14 @@ final class JournalFormat {
     /** The size of a record in a batch; for entries, of all of them. */
     static long recordsBytes(JournalRecord durable) {
         return switch (durable) {
-            case JournalRecord.Rebased rebased -> idBytes();
-            case JournalRecord.Promised promised -> promiseBytes(promised.hardState());
+            case JournalRecord.Rebased _ -> RECORD_HEADER_BYTES + 16;
+            case JournalRecord.Promised(HardState promise) ->
+                    RECORD_HEADER_BYTES + 8 + promise.node().map(n -> n.name().length()).orElse(0);
             case JournalRecord.Truncated _, JournalRecord.Learned _, JournalRecord.Superseded _ ->
-                    numberBytes();
+                    RECORD_HEADER_BYTES + 8;
             case JournalRecord.Committed _ -> RECORD_HEADER_BYTES + COMMITTED_BODY_BYTES;
             case JournalRecord.Reaccepted _ -> RECORD_HEADER_BYTES + REACCEPTED_BODY_BYTES;
-            case JournalRecord.Repaired repaired -> RECORD_HEADER_BYTES;
+            case JournalRecord.Repaired _ -> RECORD_HEADER_BYTES;
             case JournalRecord.Written written -> {
                 long bytes = 0;
                 for (Entry entry : written.entries()) bytes += entryBytes(entry);

@@ -61,7 +61,7 @@ final class JournalIndex {
     /** Whether every group has all entries that it may have acknowledged. */
     boolean isComplete() {
         if (holeAfterSequence.isPresent()) return false;
-        return logs.values().stream().allMatch(log -> log.hole().isEmpty());
+        return logs.values().stream().allMatch(log -> log.hole.isEmpty());
     }
 
     /** The index of a group's log, which is created empty if the group is unknown. */
@@ -100,7 +100,7 @@ final class JournalIndex {
     boolean isBlank() {
         return highestRound == 0
                 && holeAfterSequence.isEmpty()
-                && logs.values().stream().noneMatch(GroupIndex::isRecorded);
+                && logs.values().stream().noneMatch(log -> log.isRecorded);
     }
 
     /**
@@ -124,7 +124,7 @@ final class JournalIndex {
             encoder.promise(group.getKey(), group.getValue().promise());
             encoder.compactionPoint(group.getKey(), group.getValue().released());
             group.getValue().learned().ifPresent(index -> encoder.learned(group.getKey(), index));
-            long committed = group.getValue().committed();
+            long committed = group.getValue().committed;
             if (committed > 0) encoder.committed(group.getKey(), committed);
         }
         return encoder;
@@ -142,12 +142,10 @@ final class JournalIndex {
     }
 
     private void resume(long afterSequence, long round) {
-        boolean isThere = holeAfterSequence.isPresent() && holeAfterSequence.get() == afterSequence;
-        if (!isThere) return;
+        if (!holeAfterSequence.equals(Optional.of(afterSequence))) return;
         holeAfterSequence = Optional.empty();
-        var lost = new JournalHole(round);
-        hole = Optional.of(lost);
-        for (GroupIndex log : logs.values()) log.resumed(lost);
+        hole = Optional.of(new JournalHole(round));
+        for (GroupIndex log : logs.values()) log.hole = hole;
     }
 
     /** Raises the highest round that any group is known to have promised. */
@@ -184,7 +182,7 @@ final class JournalIndex {
                 if (group == null || group.value() != number) {
                     group = new GroupId(number);
                     log = of(group);
-                    log.recorded();
+                    log.isRecorded = true;
                 }
                 if (kind == JournalFormat.PROMISE) {
                     log.promised(promise(buffer, body, end + shift));
@@ -198,9 +196,9 @@ final class JournalIndex {
                         case JournalFormat.COMPACTION_POINT -> {
                             log.release(buffer.getLong(body));
                             if (end + shift - body >= JournalFormat.COMMITTED_BODY_BYTES)
-                                log.committed(buffer.getLong(body + 8));
+                                log.committed = buffer.getLong(body + 8);
                         }
-                        case JournalFormat.REPAIRED -> log.repaired();
+                        case JournalFormat.REPAIRED -> log.hole = Optional.empty();
                         case JournalFormat.LEARNED -> log.learned(buffer.getLong(body));
                         case JournalFormat.REACCEPTED ->
                                 log.reaccepted(
@@ -248,11 +246,9 @@ final class JournalIndex {
         int record = from - JournalFormat.RECORD_HEADER_BYTES;
         byte[] name = new byte[to - from - 8];
         buffer.get(from + 8, name);
-        return new HardState(
-                buffer.getLong(from),
-                name.length == 0
-                        ? Optional.empty()
-                        : Optional.of(new NodeId(new String(name, StandardCharsets.US_ASCII))),
-                JournalFormat.quietNanos(buffer.getShort(record + JournalFormat.RECORD_QUIET)));
+        var voted = new String(name, StandardCharsets.US_ASCII);
+        Optional<NodeId> node = voted.isEmpty() ? Optional.empty() : Optional.of(new NodeId(voted));
+        short quiet = buffer.getShort(record + JournalFormat.RECORD_QUIET);
+        return new HardState(buffer.getLong(from), node, JournalFormat.quietNanos(quiet));
     }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -153,9 +152,7 @@ public final class JournalQueue {
     /** Makes the staged batch durable, and acknowledges its requests. */
     public void sync() throws IOException {
         journal.sync();
-        for (Map.Entry<GroupId, Long> last : tickets.entrySet()) {
-            responses.persisted(last.getKey(), last.getValue());
-        }
+        tickets.forEach(responses::persisted);
     }
 
     /** Whether a fetch waits. */

@@ -3,7 +3,6 @@ package io.quorate.replica.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +89,7 @@ final class JournalRecovery {
         refuseLostOldest();
         readNeededSegments();
         cleanUp();
+        if (segments.isEmpty()) identity = disk.newIdentity();
         return new Found(identity, segments, groups, sequence, crc, List.copyOf(holes));
     }
 
@@ -211,16 +211,10 @@ final class JournalRecovery {
     private void recordHole(Segment segment, int offset) {
         groups.markHole(sequence);
         if (holes.size() == HOLES_LISTED_MAX) return;
-        holes.add(
-                "journal file "
-                        + segment.name
-                        + ", offset "
-                        + offset
-                        + ": here is batch "
-                        + reader.sequence()
-                        + ", and the batches after batch "
-                        + sequence
-                        + " are damaged or missing");
+        String hole =
+                "journal file %s, offset %s: here is batch %s, and the batches after batch %s are"
+                        + " damaged or missing";
+        holes.add(hole.formatted(segment.name, offset, reader.sequence(), sequence));
     }
 
     private void take(Segment segment, int offset) throws JournalCorruptException {
@@ -278,15 +272,11 @@ final class JournalRecovery {
     }
 
     private JournalCorruptException laterBatchFound(Segment last, long found, int offset) {
+        String what =
+                "batch %s is damaged or missing here, and what is left of batch %s stands"
+                        + " behind it at %s";
         return JournalCorruptException.at(
-                last.name,
-                last.end,
-                "batch "
-                        + (sequence + 1)
-                        + " is damaged or missing here, and what is left of batch "
-                        + found
-                        + " stands behind it at "
-                        + offset);
+                last.name, last.end, what.formatted(sequence + 1, found, offset));
     }
 
     private void refuseClosed(Segment last, int offset)
@@ -317,11 +307,8 @@ final class JournalRecovery {
         for (String tempFile : tempFiles) disk.delete(tempFile);
         disk.syncDirectory();
         if (!segments.isEmpty()) truncateTornTail(segments.getLast());
-        Iterator<Segment> oldest = segments.iterator();
-        while (oldest.hasNext()) {
-            Segment segment = oldest.next();
-            if (segment.number >= groups.oldestSegment()) break;
-            oldest.remove();
+        while (!segments.isEmpty() && segments.getFirst().number < groups.oldestSegment()) {
+            Segment segment = segments.removeFirst();
             segment.file.close();
             disk.delete(segment.name);
             disk.syncDirectory();

@@ -4,16 +4,11 @@ package io.quorate.replica.journal;
 public final class JournalVersionException extends Exception {
 
     private static final long serialVersionUID = 1L;
+    private static final String MESSAGE =
+            "journal file %s has format version %s, and this release reads versions up to %s. kvd"
+                    + " has changed nothing. Start the release that wrote the file, or a later one";
 
     JournalVersionException(String file, int version, int known) {
-        super(
-                "journal file "
-                        + file
-                        + " has format version "
-                        + version
-                        + ", and this release reads versions up to "
-                        + known
-                        + ". kvd has changed nothing. Start the release that wrote the file, or a"
-                        + " later one");
+        super(MESSAGE.formatted(file, version, known));
     }
 }

@@ -32,9 +32,9 @@ record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
         long skippable = log.learned().orElse(Long.MAX_VALUE);
         long bytes = 0;
         long next = from;
-        while (true) {
-            List<Entry> read = reader.read(group, log, next, Long.MAX_VALUE, READ_BYTES);
-            if (read.isEmpty()) break;
+        for (Extent extent = log.at(next); extent != null; extent = log.at(next)) {
+            long first = Math.max(extent.first, next);
+            List<Entry> read = reader.read(group, log, first, Long.MAX_VALUE, READ_BYTES);
             next = read.getLast().index() + 1;
             for (Entry entry : read) {
                 newest.add(entry);

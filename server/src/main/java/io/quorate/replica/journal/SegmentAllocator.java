@@ -5,17 +5,7 @@ import java.io.IOException;
 /**
  * Creates preallocated segment files. Immutable, so another thread than the journal's may use it.
  */
-public final class SegmentAllocator {
-
-    private final Disk disk;
-    private final int segmentBytes;
-    private final String name;
-
-    SegmentAllocator(Disk disk, int segmentBytes, String name) {
-        this.disk = disk;
-        this.segmentBytes = segmentBytes;
-        this.name = name;
-    }
+public record SegmentAllocator(Disk disk, int segmentBytes, String name) {
 
     /**
      * Creates a durable file of zeros. If that fails, it deletes the file, and the caller may try

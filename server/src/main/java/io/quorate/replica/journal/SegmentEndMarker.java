@@ -30,12 +30,7 @@ final class SegmentEndMarker {
     }
 
     private static int crc(ByteBuffer buffer, int at) {
-        var crc = new CRC32C();
-        ByteBuffer view = buffer.duplicate();
-        crc.update(view.limit(at + JournalFormat.CLOSED_CRC).position(at));
-        crc.update(
-                view.limit(at + JournalFormat.CLOSED_BYTES)
-                        .position(at + JournalFormat.CLOSED_NEXT));
-        return (int) crc.getValue();
+        return JournalFormat.crc(
+                new CRC32C(), buffer, at, JournalFormat.CLOSED_BYTES, JournalFormat.CLOSED_CRC);
     }
 }

@@ -55,10 +55,8 @@ record SegmentHeader(long identity, long number, int bytes) {
             throw JournalCorruptException.at(name, 0, "the file holds segment " + header.number);
         }
         if (header.bytes != file.size()) {
-            throw JournalCorruptException.at(
-                    name,
-                    file.size(),
-                    "the file has " + file.size() + " bytes, and should have " + header.bytes);
+            String what = "the file has " + file.size() + " bytes, and should have " + header.bytes;
+            throw JournalCorruptException.at(name, file.size(), what);
         }
         return header;
     }
@@ -69,9 +67,7 @@ record SegmentHeader(long identity, long number, int bytes) {
     }
 
     private static int crc(ByteBuffer buffer) {
-        var crc = new CRC32C();
-        crc.update(buffer.duplicate().limit(JournalFormat.SEGMENT_CRC));
-        crc.update(buffer.duplicate().position(JournalFormat.SEGMENT_CRC + 4));
-        return (int) crc.getValue();
+        return JournalFormat.crc(
+                new CRC32C(), buffer, 0, buffer.capacity(), JournalFormat.SEGMENT_CRC);
     }
 }

@@ -64,7 +64,7 @@ class GroupIndexTest {
     @Test
     void aLogThatBeginsAnewHasCommittedNothingBeyondItsBase() {
         var rebased = new GroupIndex(Optional.empty());
-        rebased.committed(22);
+        rebased.committed = 22;
         rebased.rebase(20);
         assertEquals(20, rebased.acceptances().learned());
     }
