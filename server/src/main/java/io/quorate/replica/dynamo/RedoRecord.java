@@ -1,8 +1,17 @@
 package io.quorate.replica.dynamo;
 
+import static io.quorate.core.store.ColumnFamily.CHANGES;
+import static io.quorate.core.store.ColumnFamily.HISTORY;
+import static io.quorate.core.store.ColumnFamily.LATEST;
+import static io.quorate.core.store.ColumnFamily.META;
+import static io.quorate.replica.dynamo.RingStoreLayout.hint;
+import static io.quorate.replica.dynamo.RingStoreLayout.number;
+import static io.quorate.replica.dynamo.RingStoreLayout.storeKey;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
@@ -56,63 +65,44 @@ public final class RedoRecord {
         persist.edits().forEach(redo::add);
         redo.droppedHints.forEach((seat, runs) -> redo.dropHints(seat, DotSet.of(runs)));
         RingMetadata metadata = persist.metadata();
-        redo.put(
-                ColumnFamily.META,
-                RingStoreLayout.METADATA,
-                value -> RingMetadataCodec.write(value, metadata));
-        if (metadata.ring().version() != journalledVersion) {
-            redo.put(
-                    ColumnFamily.META,
-                    RingStoreLayout.RING,
-                    value -> RingCodec.write(value, metadata.ring()));
-        }
+        redo.put(META, RingStoreLayout.METADATA, value -> RingMetadataCodec.write(value, metadata));
+        Ring ring = metadata.ring();
+        if (ring.version() != journalledVersion)
+            redo.put(META, RingStoreLayout.RING, value -> RingCodec.write(value, ring));
         return redo.to.unsignedByte(END).done();
     }
 
     private void add(StoreEdit edit) {
         switch (edit) {
             case StoreEdit.SetRow(Bytes key, Row after) -> {
-                Bytes storeKey = RingStoreLayout.storeKey(key);
-                if (after.equals(Row.NONE)) delete(ColumnFamily.LATEST, storeKey);
-                else put(ColumnFamily.LATEST, storeKey, value -> RowCodec.write(value, after));
-                if (after.hasTombstone()) put(ColumnFamily.META, storeKey, _ -> {});
+                Bytes storeKey = storeKey(key);
+                if (after.equals(Row.NONE)) delete(LATEST, storeKey);
+                else put(LATEST, storeKey, value -> RowCodec.write(value, after));
+                if (after.hasTombstone()) put(META, storeKey, _ -> {});
             }
-            case StoreEdit.DropTombstone(Bytes key) ->
-                    delete(ColumnFamily.META, RingStoreLayout.storeKey(key));
+            case StoreEdit.DropTombstone(Bytes key) -> delete(META, storeKey(key));
             case StoreEdit.DropRow(Bytes key) -> {
-                delete(ColumnFamily.LATEST, RingStoreLayout.storeKey(key));
-                delete(ColumnFamily.META, RingStoreLayout.storeKey(key));
+                delete(LATEST, storeKey(key));
+                delete(META, storeKey(key));
             }
             case StoreEdit.DropAllRows() -> {
-                Bytes first = RingStoreLayout.storeKey(Bytes.EMPTY);
-                deleteRange(ColumnFamily.LATEST, first, RingStoreLayout.KEYS_END);
-                deleteRange(ColumnFamily.META, first, RingStoreLayout.EXPIRIES_END);
-                deleteRange(
-                        ColumnFamily.CHANGES,
-                        RingStoreLayout.number(0),
-                        RingStoreLayout.number(Long.MAX_VALUE));
+                Bytes first = storeKey(Bytes.EMPTY);
+                deleteRange(LATEST, first, RingStoreLayout.KEYS_END);
+                deleteRange(META, first, RingStoreLayout.EXPIRIES_END);
+                deleteRange(CHANGES, number(0), number(Long.MAX_VALUE));
             }
-            case StoreEdit.SetExpiry(Expiry expiry) ->
-                    put(ColumnFamily.META, RingStoreLayout.storeKey(expiry), _ -> {});
-            case StoreEdit.DropExpiry(Expiry expiry) ->
-                    delete(ColumnFamily.META, RingStoreLayout.storeKey(expiry));
+            case StoreEdit.SetExpiry(Expiry expiry) -> put(META, storeKey(expiry), _ -> {});
+            case StoreEdit.DropExpiry(Expiry expiry) -> delete(META, storeKey(expiry));
             case StoreEdit.ListChange(Dot dot, Bytes key) ->
-                    put(
-                            ColumnFamily.CHANGES,
-                            RingStoreLayout.number(dot.number()),
-                            value -> value.raw(key));
+                    put(CHANGES, number(dot.number()), value -> value.raw(key));
             case StoreEdit.DropChanges(DotSet dots) -> {
-                for (DotSet.Run run : dots.runs()) {
-                    deleteRange(
-                            ColumnFamily.CHANGES,
-                            RingStoreLayout.number(run.from()),
-                            RingStoreLayout.number(run.to()));
-                }
+                for (DotSet.Run run : dots.runs())
+                    deleteRange(CHANGES, number(run.from()), number(run.to()));
             }
             case StoreEdit.SetHint(Hint hint) ->
                     put(
-                            ColumnFamily.HISTORY,
-                            RingStoreLayout.storeKey(hint.id()),
+                            HISTORY,
+                            storeKey(hint.id()),
                             value -> new RingMessageWriter(value).hint(hint));
             case StoreEdit.DropHint(Hint.Id(int seat, Dot dot)) ->
                     droppedHints
@@ -129,13 +119,9 @@ public final class RedoRecord {
     private void dropHints(int seat, DotSet dots) {
         for (DotSet.Run run : dots.runs()) {
             if (run.to() - run.from() >= RANGE_HINTS_MIN) {
-                deleteRange(
-                        ColumnFamily.HISTORY,
-                        RingStoreLayout.hint(seat, run.from()),
-                        RingStoreLayout.hint(seat, run.to()));
+                deleteRange(HISTORY, hint(seat, run.from()), hint(seat, run.to()));
             } else {
-                for (long dot = run.from(); dot < run.to(); dot++)
-                    delete(ColumnFamily.HISTORY, RingStoreLayout.hint(seat, dot));
+                for (long dot = run.from(); dot < run.to(); dot++) delete(HISTORY, hint(seat, dot));
             }
         }
     }
@@ -167,7 +153,7 @@ public final class RedoRecord {
                 default -> throw from.malformed("has the unknown change " + kind);
             }
         }
-        set(batch, ColumnFamily.META, RingStoreLayout.APPLIED, RingStoreLayout.number(index));
+        set(batch, META, RingStoreLayout.APPLIED, number(index));
     }
 
     /**
@@ -181,7 +167,7 @@ public final class RedoRecord {
             ColumnFamily family = from.choice(ColumnFamily.values());
             Bytes storeKey = from.sized();
             Optional<Bytes> value = kind == DELETE ? Optional.empty() : Optional.of(from.sized());
-            if (family != ColumnFamily.LATEST) continue;
+            if (family != LATEST) continue;
             if (kind == DELETE_RANGE) cleared.run();
             else each.accept(storeKey, value);
         }
@@ -194,10 +180,10 @@ public final class RedoRecord {
     static void set(StoreBatch batch, RingMetadata metadata) {
         var encoded = new RowWriter(USUAL_BYTES);
         RingMetadataCodec.write(encoded, metadata);
-        set(batch, ColumnFamily.META, RingStoreLayout.METADATA, encoded.done());
+        set(batch, META, RingStoreLayout.METADATA, encoded.done());
         var ring = new RowWriter(USUAL_BYTES);
         RingCodec.write(ring, metadata.ring());
-        set(batch, ColumnFamily.META, RingStoreLayout.RING, ring.done());
+        set(batch, META, RingStoreLayout.RING, ring.done());
     }
 
     private static void set(StoreBatch batch, ColumnFamily family, Bytes storeKey, Bytes value) {

@@ -19,7 +19,6 @@ import io.quorate.replica.journal.JournalQueue.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Writes a quorum keyspace's entries to the journal, and applies them to the store. Entries from
@@ -76,12 +75,10 @@ final class RingLog {
         appliedIndex = recovered.base().index();
         if (recovered.tailFollows()) unapplied.addAll(recovered.tail());
         else beforeNext.add(new JournalRecord.Rebased(recovered.base()));
-        recoveredIndex =
-                Stream.concat(
-                                recovered.skipped().lastOfTerms().stream(),
-                                unapplied.stream().map(Entry::id))
-                        .mapToLong(LogId::index)
-                        .reduce(appliedIndex, Math::max);
+        long last = appliedIndex;
+        for (LogId skipped : recovered.skipped().lastOfTerms())
+            last = Math.max(last, skipped.index());
+        recoveredIndex = unapplied.stream().mapToLong(Entry::index).reduce(last, Math::max);
         lastIndex = recoveredIndex;
         syncedIndex = recoveredIndex;
     }

@@ -10,6 +10,7 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Encodes a replica's metadata, except the ring configuration, which rarely changes and has its own
@@ -30,15 +31,8 @@ final class RingMetadataCodec {
             case RingMetadata.DataState.Corrupt() -> to.unsignedByte(DAMAGED);
         }
         NodeClock clock = metadata.clock();
-        for (DotSet dots :
-                List.of(
-                        clock.seen(),
-                        clock.listed(),
-                        clock.closed(),
-                        clock.pruned(),
-                        clock.strays())) {
-            RowCodec.write(to, dots);
-        }
+        List.of(clock.seen(), clock.listed(), clock.closed(), clock.pruned(), clock.strays())
+                .forEach(dots -> RowCodec.write(to, dots));
         RowTotals totals = metadata.totals();
         to.fixedLong(totals.keys()).fixedLong(totals.conflicts());
         to.fixedLong(totals.bytes()).fixedLong(totals.tombstones()).fixedLong(totals.digest());
@@ -47,22 +41,18 @@ final class RingMetadataCodec {
     }
 
     static RingMetadata read(RowReader from, Ring ring) {
-        return new RingMetadata(
-                ring,
-                dataState(from),
-                new NodeClock(
-                        RowCodec.dots(from),
-                        RowCodec.dots(from),
-                        RowCodec.dots(from),
-                        RowCodec.dots(from),
-                        RowCodec.dots(from)),
+        RingMetadata.DataState dataState = dataState(from);
+        Supplier<DotSet> dots = () -> RowCodec.dots(from);
+        var clock = new NodeClock(dots.get(), dots.get(), dots.get(), dots.get(), dots.get());
+        var totals =
                 new RowTotals(
                         from.fixedLong(),
                         from.fixedLong(),
                         from.fixedLong(),
                         from.fixedLong(),
-                        from.fixedLong()),
-                new RingMetadata.RepairBacklog(from.varint(), from.varint(), from.varint()));
+                        from.fixedLong());
+        var backlog = new RingMetadata.RepairBacklog(from.varint(), from.varint(), from.varint());
+        return new RingMetadata(ring, dataState, clock, totals, backlog);
     }
 
     private static RingMetadata.DataState dataState(RowReader from) {

@@ -1,5 +1,13 @@
 package io.quorate.replica.dynamo;
 
+import static io.quorate.core.store.ColumnFamily.CHANGES;
+import static io.quorate.core.store.ColumnFamily.HISTORY;
+import static io.quorate.core.store.ColumnFamily.LATEST;
+import static io.quorate.core.store.ColumnFamily.META;
+import static io.quorate.replica.dynamo.RingStoreLayout.KEYS_END;
+import static io.quorate.replica.dynamo.RingStoreLayout.storeKey;
+import static io.quorate.replica.dynamo.RingStoreLayout.userKey;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
@@ -32,6 +40,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Reads a ring's rows from a store, as {@link RingStoreLayout} places them. Every write reads its
@@ -61,12 +70,12 @@ public final class RingStore implements RowStore {
 
     /** The last entry that a ring's store has applied. */
     public static LogId applied(Store store) {
-        return entry(store.get(ColumnFamily.META, RingStoreLayout.APPLIED));
+        return entry(store.get(META, RingStoreLayout.APPLIED));
     }
 
     /** The last applied entry that would survive a crash. May read the disk. */
     public static LogId durable(Store store) {
-        return entry(store.durable(ColumnFamily.META, RingStoreLayout.APPLIED));
+        return entry(store.durable(META, RingStoreLayout.APPLIED));
     }
 
     /**
@@ -85,31 +94,25 @@ public final class RingStore implements RowStore {
     }
 
     private static LogId entry(Optional<Bytes> stored) {
-        return stored.map(
-                        index ->
-                                new LogId(TERM, reader(RingStoreLayout.APPLIED, index).fixedLong()))
-                .orElse(LogId.NONE);
+        if (stored.isEmpty()) return LogId.NONE;
+        return new LogId(TERM, reader(RingStoreLayout.APPLIED, stored.get()).fixedLong());
     }
 
     /** The replica's stored metadata; empty if nothing was applied yet. */
     public Optional<RingMetadata> metadata() {
-        return read(ColumnFamily.META, RingStoreLayout.RING)
-                .map(RingCodec::ring)
-                .map(
-                        ring ->
-                                RingMetadataCodec.read(
-                                        read(ColumnFamily.META, RingStoreLayout.METADATA)
-                                                .orElseThrow(),
-                                        ring));
+        Optional<Ring> ring = read(META, RingStoreLayout.RING).map(RingCodec::ring);
+        if (ring.isEmpty()) return Optional.empty();
+        RowReader from = read(META, RingStoreLayout.METADATA).orElseThrow();
+        return Optional.of(RingMetadataCodec.read(from, ring.get()));
     }
 
     @Override
     public Row row(Bytes key) {
-        Bytes storeKey = RingStoreLayout.storeKey(key);
+        Bytes storeKey = storeKey(key);
         Optional<Bytes> cached = cache.flatMap(rows -> rows.get(storeKey));
         if (cached.isPresent()) return decode(storeKey, Bytes.wrap(cached.get().toArray()));
         Optional<Bytes> stored =
-                store.get(ColumnFamily.LATEST, storeKey).map(found -> verifiedRow(storeKey, found));
+                store.get(LATEST, storeKey).map(found -> verifiedRow(storeKey, found));
         stored.ifPresent(found -> updateCache(storeKey, stored));
         return stored.map(found -> decode(storeKey, found)).orElse(Row.NONE);
     }
@@ -142,7 +145,7 @@ public final class RingStore implements RowStore {
 
     private static Bytes verifiedRow(Bytes storeKey, Bytes stored) {
         return RingStoreLayout.verified(storeKey, stored)
-                .orElseThrow(() -> new CorruptRowException(RingStoreLayout.userKey(storeKey)));
+                .orElseThrow(() -> new CorruptRowException(userKey(storeKey)));
     }
 
     private Row decode(Bytes storeKey, Bytes row) {
@@ -158,19 +161,14 @@ public final class RingStore implements RowStore {
             return new RowPage(rows, Optional.empty(), seen);
         }
         var budget = new PageBudget(limits, span.rowsMax());
-        Optional<Bytes> next =
-                scan(
-                        ColumnFamily.LATEST,
-                        RingStoreLayout.storeKey(span.from()),
-                        span.to().isEmpty()
-                                ? RingStoreLayout.KEYS_END
-                                : RingStoreLayout.storeKey(span.to()),
-                        budget,
-                        (storeKey, stored) -> {
-                            Row row = decode(storeKey, verifiedRow(storeKey, stored));
-                            rows.put(RingStoreLayout.userKey(storeKey), row);
-                            if (row.values().isEmpty()) budget.skipLastRow();
-                        });
+        BiConsumer<Bytes, Bytes> add =
+                (storeKey, stored) -> {
+                    Row row = decode(storeKey, verifiedRow(storeKey, stored));
+                    rows.put(userKey(storeKey), row);
+                    if (row.values().isEmpty()) budget.skipLastRow();
+                };
+        Bytes end = span.to().isEmpty() ? KEYS_END : storeKey(span.to());
+        Optional<Bytes> next = scan(LATEST, storeKey(span.from()), end, budget, add);
         return new RowPage(rows, next.map(RingStoreLayout::userKey), seen);
     }
 
@@ -180,10 +178,7 @@ public final class RingStore implements RowStore {
         var budget = new PageBudget(limits);
         for (DotSet.Run run : listed.runs()) {
             for (long number = run.from(); number < run.to(); number++) {
-                Bytes key =
-                        read(ColumnFamily.CHANGES, RingStoreLayout.number(number))
-                                .orElseThrow()
-                                .rest();
+                Bytes key = read(CHANGES, RingStoreLayout.number(number)).orElseThrow().rest();
                 if (!budget.tryAdd(key.size())) return changes;
                 changes.put(new Dot(number), key);
             }
@@ -193,39 +188,31 @@ public final class RingStore implements RowStore {
 
     @Override
     public List<Bytes> tombstones(Bytes from) {
-        List<Bytes> keys = new ArrayList<>();
-        scan(
-                ColumnFamily.META,
-                RingStoreLayout.storeKey(from),
-                RingStoreLayout.KEYS_END,
-                new PageBudget(limits),
-                (storeKey, _) -> keys.add(RingStoreLayout.userKey(storeKey)));
-        return keys;
+        return metaKeys(storeKey(from), KEYS_END, RingStoreLayout::userKey);
     }
 
     @Override
     public List<Expiry> expiries(Expiry from) {
-        List<Expiry> entries = new ArrayList<>();
-        scan(
-                ColumnFamily.META,
-                RingStoreLayout.storeKey(from),
-                RingStoreLayout.EXPIRIES_END,
-                new PageBudget(limits),
-                (storeKey, _) -> entries.add(RingStoreLayout.expiry(storeKey)));
-        return entries;
+        return metaKeys(storeKey(from), RingStoreLayout.EXPIRIES_END, RingStoreLayout::expiry);
+    }
+
+    /** One page of the keys in a range of the META column family, decoded. */
+    private <T> List<T> metaKeys(Bytes from, Bytes to, Function<Bytes, T> decode) {
+        List<T> keys = new ArrayList<>();
+        scan(META, from, to, new PageBudget(limits), (key, _) -> keys.add(decode.apply(key)));
+        return keys;
     }
 
     @Override
     public Optional<Hint> hint(Hint.Id id) {
-        return read(ColumnFamily.HISTORY, RingStoreLayout.storeKey(id))
-                .map(from -> new RingMessageReader(from).hint());
+        return read(HISTORY, storeKey(id)).map(from -> new RingMessageReader(from).hint());
     }
 
     @Override
     public List<Hint> hints(int seat, int countMax) {
         List<Hint> hints = new ArrayList<>();
         scan(
-                ColumnFamily.HISTORY,
+                HISTORY,
                 RingStoreLayout.hintPrefix(seat),
                 RingStoreLayout.hintPrefix(seat + 1),
                 new PageBudget(limits, countMax),

@@ -84,7 +84,7 @@ public final class GroupReconciler {
         this.directory = stored;
         this.scheduler = scheduler;
         this.host = host;
-        this.rings = new RingReconciler(scheduler, this::first, this::directory, this::zones);
+        this.rings = new RingReconciler(scheduler, this);
         this.balancer = new LeaderBalancer(self);
         scheduler.alsoCount(txns::callers);
     }
@@ -127,7 +127,7 @@ public final class GroupReconciler {
         return first().state.directory().zones().updated(cluster.ids(), host.announcedZones());
     }
 
-    private ManagedGroup first() {
+    ManagedGroup first() {
         return groups.get(GroupId.FIRST);
     }
 
@@ -193,8 +193,7 @@ public final class GroupReconciler {
     private void transferGroupsWithTxns(Set<NodeId> successors) {
         for (ManagedGroup managed : groups.values()) {
             if (managed.isIdleLeader() && managed.state.txns().wasUsed())
-                managed.nextTransferee(first().engine.view().members(), successors)
-                        .ifPresent(managed::transferLeadership);
+                managed.transferToAny(first().engine.view().members(), successors);
         }
     }
 
@@ -246,15 +245,12 @@ public final class GroupReconciler {
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();
         List<ManagedGroup> lost =
-                groups.values().stream()
-                        .filter(managed -> managed.leaderTimesOut(nowNanos))
-                        .toList();
+                groups.values().stream().filter(it -> it.leaderTimesOut(nowNanos)).toList();
         boolean isIsolated = lost.contains(first()) || cluster.role() == EngineStatus.Role.OUTSIDER;
         for (ManagedGroup managed : groups.values()) {
             boolean isStuck = !lost.isEmpty() && !managed.state.txns().isIdle();
             if (managed.isIdleLeader() && (isIsolated || isStuck))
-                managed.nextTransferee(cluster.members(), scheduler.connected())
-                        .ifPresent(managed::transferLeadership);
+                managed.transferToAny(cluster.members(), scheduler.connected());
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.LeaderDistribution;
 import io.quorate.core.engine.GroupId;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -42,10 +43,8 @@ final class LeaderBalancer {
         groupsBefore = groups;
         votersBefore = voters;
         if (movesLeft == 0 || managedGroups.stream().anyMatch(ManagedGroup::hasOpenRequest)) return;
-        List<NodeId> leaders =
-                managedGroups.stream()
-                        .flatMap(managed -> managed.engine.view().leader().stream())
-                        .toList();
+        List<NodeId> leaders = new ArrayList<>();
+        managedGroups.forEach(managed -> managed.engine.view().leader().ifPresent(leaders::add));
         if (leaders.size() < managedGroups.size()) return;
         Optional<LeaderDistribution.Move> move = LeaderDistribution.next(voters, leaders);
         if (move.isEmpty()) movesLeft = 0;

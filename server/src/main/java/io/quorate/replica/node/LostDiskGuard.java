@@ -119,12 +119,9 @@ public final class LostDiskGuard {
     private void confirmIfAllAccepted() {
         boolean isOpen =
                 status instanceof DataDirStatus.New || status instanceof DataDirStatus.Unconfirmed;
-        if (isOpen && isAcceptedByAll()) setStatus(new DataDirStatus.Confirmed());
-    }
-
-    private boolean isAcceptedByAll() {
-        if (members.isEmpty()) return false;
-        return members.ids().stream().allMatch(id -> id.equals(self) || acceptedBy.contains(id));
+        if (!isOpen || members.isEmpty()) return;
+        if (members.ids().stream().allMatch(id -> id.equals(self) || acceptedBy.contains(id)))
+            setStatus(new DataDirStatus.Confirmed());
     }
 
     private void setStatus(DataDirStatus next) {

@@ -19,6 +19,7 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,9 +71,8 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         if (cluster.equals(syncedClusterMembers) && own.equals(syncedGroupMembers)) return;
         List<MembershipChange> steps = MembershipSync.steps(own, cluster);
         if (!steps.isEmpty()) {
-            submit(
-                    new ReplicaInput.Change(
-                            steps.get(Math.floorMod(refusedSteps, steps.size())), this));
+            MembershipChange next = steps.get(Math.floorMod(refusedSteps, steps.size()));
+            submit(new ReplicaInput.Change(next, this));
         } else {
             syncedClusterMembers = cluster;
             syncedGroupMembers = own;
@@ -109,23 +109,14 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
                 && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
     }
 
-    /**
-     * Picks a voter to transfer leadership to: connected, caught up and not removed from the
-     * cluster.
-     */
-    Optional<NodeId> nextTransferee(Members cluster, Set<NodeId> connected) {
-        List<NodeId> candidates =
-                engine.view().members().nextVoters().stream()
-                        .filter(
-                                voter ->
-                                        !cluster.isRemoved(voter)
-                                                && mayTransferTo(voter)
-                                                && connected.contains(voter))
-                        .toList();
+    /** Transfers leadership to one of these nodes that is a caught-up voter and not removed. */
+    void transferToAny(Members cluster, Set<NodeId> connected) {
+        List<NodeId> candidates = new ArrayList<>(engine.view().members().nextVoters());
+        candidates.removeIf(
+                it -> cluster.isRemoved(it) || !mayTransferTo(it) || !connected.contains(it));
+        if (candidates.isEmpty()) return;
         // Rotate through the candidates, because one may have been removed without knowing it.
-        return candidates.isEmpty()
-                ? Optional.empty()
-                : Optional.of(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
+        transferLeadership(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
     }
 
     /** Tells the replica the accounts of group 1, if it does not have them yet. */

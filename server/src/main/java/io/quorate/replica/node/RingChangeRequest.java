@@ -6,10 +6,8 @@ import io.quorate.core.engine.PeerMessage;
 /** Asks the leader of group 1 to change a ring. It is sent under that ring's group id. */
 public record RingChangeRequest(RingChange change) implements PeerMessage {
 
-    private static final int BYTES = 16;
-
     @Override
     public int bytes() {
-        return BYTES;
+        return 16;
     }
 }

@@ -14,7 +14,6 @@ import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.placement.Zones;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
 
@@ -47,20 +46,12 @@ public final class RingReconciler {
     }
 
     private final GroupScheduler scheduler;
-    private final Supplier<ManagedGroup> first;
-    private final Supplier<Directory> directory;
-    private final Supplier<Zones> zones;
+    private final GroupReconciler groups;
     private final Map<GroupId, RingView> views = new TreeMap<>();
 
-    RingReconciler(
-            GroupScheduler scheduler,
-            Supplier<ManagedGroup> first,
-            Supplier<Directory> directory,
-            Supplier<Zones> zones) {
+    RingReconciler(GroupScheduler scheduler, GroupReconciler groups) {
         this.scheduler = scheduler;
-        this.first = first;
-        this.directory = directory;
-        this.zones = zones;
+        this.groups = groups;
     }
 
     /**
@@ -85,21 +76,19 @@ public final class RingReconciler {
 
     void reconcile() {
         if (views.isEmpty()) return;
-        Members cluster = first.get().engine.view().members();
-        for (KeyspaceLocation location : directory.get().locations()) {
-            RingView view = views.get(location.group());
+        Members cluster = groups.first().engine.view().members();
+        for (KeyspaceLocation location : groups.directory().locations()) {
+            GroupId ring = location.group();
+            RingView view = views.get(ring);
             if (view == null) continue;
-            sendUpdates(
-                    location.group(), view, location.ring().orElseThrow(), location.hosts(cluster));
+            sendUpdates(ring, view, location.ring().orElseThrow(), location.hosts(cluster));
             if (!view.limits.equals(location.keyspace().limits())) {
                 view.limits = location.keyspace().limits();
                 var quota = new Quota(view.limits.keysMax(), view.limits.bytesMax());
-                scheduler.post(
-                        location.group(),
-                        new ReplicaInput.RingUpdate(new ClusterUpdate.QuotaChanged(quota)));
+                update(ring, new ClusterUpdate.QuotaChanged(quota));
             }
-            adoptIfAhead(location.group());
-            moveToVoters(location.group());
+            adoptIfAhead(ring);
+            moveToVoters(ring);
         }
     }
 
@@ -108,7 +97,7 @@ public final class RingReconciler {
      * alters a keyspace, so that the old replicas serve until the move is complete.
      */
     private void moveToVoters(GroupId ring) {
-        ManagedGroup firstGroup = first.get();
+        ManagedGroup firstGroup = groups.first();
         if (!firstGroup.isIdleLeader()
                 || firstGroup.engine.view().members().switchovers() == 0
                 || aheadOfDirectory(ring).isPresent()) return;
@@ -117,16 +106,14 @@ public final class RingReconciler {
         Optional<KeyspaceLocation> location = applied.find(ring);
         Optional<Ring.Target> target = location.flatMap(its -> its.move(cluster, applied.zones()));
         if (target.isEmpty()) return;
-        var sameLimits =
-                new Command.AlterKeyspace(
-                        location.get().keyspace().id(),
-                        new KeyspaceLimits.Alteration(
-                                OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty()));
+        OptionalLong same = OptionalLong.empty();
+        var limits = new KeyspaceLimits.Alteration(same, same, same);
+        var sameLimits = new Command.AlterKeyspace(location.get().keyspace().id(), limits);
         firstGroup.propose(new Command.AlterRing(sameLimits, target));
     }
 
     private void adoptIfAhead(GroupId ring) {
-        ManagedGroup firstGroup = first.get();
+        ManagedGroup firstGroup = groups.first();
         if (!firstGroup.isIdleLeader()
                 || firstGroup.state.clusterVersion() < ClusterVersion.WITH_REPAIRS) return;
         aheadOfDirectory(ring)
@@ -137,52 +124,49 @@ public final class RingReconciler {
     /** The local replica's ring configuration, if it is newer than the one in group 1. */
     private Optional<Ring> aheadOfDirectory(GroupId ring) {
         Optional<Ring> applied =
-                first.get().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
+                groups.first().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
         return Optional.ofNullable(views.get(ring))
                 .map(view -> view.replicaRing.get())
                 .filter(known -> applied.filter(known::isNewerThan).isPresent());
     }
 
+    private void update(GroupId ring, ClusterUpdate update) {
+        scheduler.post(ring, new ReplicaInput.RingUpdate(update));
+    }
+
     private void sendUpdates(GroupId group, RingView view, Ring ring, List<NodeId> voters) {
-        int version = first.get().state.clusterVersion();
+        int version = groups.first().state.clusterVersion();
         if (view.clusterVersion < version && scheduler.allSupport(ring.holders(), version)) {
             view.clusterVersion = version;
-            scheduler.post(
-                    group, new ReplicaInput.RingUpdate(new ClusterUpdate.VersionChanged(version)));
+            update(group, new ClusterUpdate.VersionChanged(version));
         }
         if (view.ringVersion != ring.version()) {
             view.ringVersion = ring.version();
             // A removed member stays connected until it has transferred its rows.
             view.outbox.connect(Members.withoutAddresses(ring.holders(), List.of()));
-            scheduler.post(group, new ReplicaInput.RingUpdate(new ClusterUpdate.RingChanged(ring)));
+            update(group, new ClusterUpdate.RingChanged(ring));
         }
         if (!view.voters.equals(voters)) {
             view.voters = voters;
-            scheduler.post(
-                    group, new ReplicaInput.RingUpdate(new ClusterUpdate.MembersChanged(voters)));
+            update(group, new ClusterUpdate.MembersChanged(voters));
         }
     }
 
     /** Proposes a local replica's ring change, or forwards it to the leader of group 1. */
     public void requestChange(GroupId ring, RingChange change) {
-        EngineView engineView = first.get().engine.view();
+        EngineView engineView = groups.first().engine.view();
+        Optional<NodeId> leader = engineView.leader();
         if (engineView.leads()) proposeChange(ring, change);
-        else
-            engineView
-                    .leader()
-                    .ifPresent(
-                            leader ->
-                                    views.get(ring)
-                                            .outbox
-                                            .send(ring, leader, new RingChangeRequest(change)));
+        else if (leader.isPresent())
+            views.get(ring).outbox.send(ring, leader.get(), new RingChangeRequest(change));
     }
 
     private void proposeChange(GroupId ring, RingChange change) {
-        ManagedGroup firstGroup = first.get();
+        ManagedGroup firstGroup = groups.first();
         var command = new Command.ChangeRing(ring, change);
         Directory current = firstGroup.state.directory();
         // Wait until a new member's zone is in the log before placing a replica on it.
-        if (!current.zones().equals(zones.get())) return;
+        if (!current.zones().equals(groups.zones())) return;
         // Wait while the local replica's ring is newer than group 1's directory. Otherwise the
         // directory would give the same version number to two different ring configurations.
         if (aheadOfDirectory(ring).isPresent()) return;

@@ -42,10 +42,9 @@ public final class StartupGate {
             unavailableSinceNanos.clear();
         }
         awaited = new TreeSet<>();
-        all.forEach(
-                (group, progress) -> {
-                    if (isAwaited(nowNanos, group, progress)) awaited.add(group);
-                });
+        for (GroupId group : all.keySet()) {
+            if (isAwaited(nowNanos, group, all.get(group))) awaited.add(group);
+        }
         isOpen = awaited.isEmpty() && caughtUp.contains(GroupId.FIRST);
     }
 

@@ -161,9 +161,8 @@ public final class LockWaitQueue {
      */
     public List<ReplicaInput.Write> drain(List<ReplicaInput.Write> arrived) {
         if (waiting.isEmpty()) return arrived;
-        return Stream.concat(
-                        takeAll().stream().flatMap(its -> its.write().stream()), arrived.stream())
-                .toList();
+        Stream<ReplicaInput.Write> queued = takeAll().stream().flatMap(its -> its.write().stream());
+        return Stream.concat(queued, arrived.stream()).toList();
     }
 
     /** Asks for a turn when a lock may be gone, or a wait ends. */
@@ -229,17 +228,9 @@ public final class LockWaitQueue {
         }
 
         private boolean meetsOnlySharedLocks(Footprint keys) {
-            return state.txns().blocks(keys)
-                    && !keys.deletesKeyspace()
-                    && !state.txns()
-                            .blocks(
-                                    new Footprint(
-                                            Stream.concat(
-                                                            keys.reads().stream(),
-                                                            keys.writes().stream())
-                                                    .toList(),
-                                            List.of(),
-                                            false));
+            if (!state.txns().blocks(keys) || keys.deletesKeyspace()) return false;
+            var all = Stream.concat(keys.reads().stream(), keys.writes().stream()).toList();
+            return !state.txns().blocks(new Footprint(all, List.of(), false));
         }
 
         private void keepPlace(Footprint keys) {

@@ -1,5 +1,6 @@
 package io.quorate.replica.txn;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -102,7 +104,7 @@ public final class TxnDriver {
 
     private final Host host;
     private final SortedMap<GroupId, Group> groups = new TreeMap<>();
-    private final TxnPlanner planner = new TxnPlanner(new LocalStates());
+    private final TxnPlanner planner = new TxnPlanner(this::state, this::hasEnded);
     private final ArrayDeque<Caller> callers = new ArrayDeque<>();
     private final Map<TxnId, Long> firstSeenNanos = new TreeMap<>();
     private long openBytes;
@@ -139,7 +141,6 @@ public final class TxnDriver {
     }
 
     private Optional<Failure> whyNotBegin(Group group) {
-
         if (group.pausedUntilNanos.stream().anyMatch(until -> host.nowNanos() - until < 0))
             return Optional.of(Failure.Overloaded.BACKUP);
         long bytes =
@@ -160,11 +161,11 @@ public final class TxnDriver {
         Group group = groups.get(coordinator);
         if (group == null) return 0;
         group.pausedUntilNanos = OptionalLong.of(host.nowNanos() + nanos);
-        return (group.beginningBytes > 0 ? 1 : 0)
-                + (int)
-                        group.state.txns().coordinated().stream()
-                                .filter(txn -> !planner.isComplete(txn))
-                                .count();
+        int open = group.beginningBytes > 0 ? 1 : 0;
+        for (Transaction txn : group.state.txns().coordinated()) {
+            if (!planner.isComplete(txn)) open++;
+        }
+        return open;
     }
 
     /** Runs the due steps, and returns when to run again. Called after each scheduler pass. */
@@ -190,18 +191,15 @@ public final class TxnDriver {
         resultBytesMax = planner.resultBytesRead() + RUN_BYTES_MAX;
         boolean areAllAnswered = respond(nowNanos);
         openBytes = 0;
-        groups.forEach(
-                (id, group) -> {
-                    if (!host.isStateTrusted(id)) return;
-                    for (Transaction txn : group.state.txns().coordinated()) advance(nowNanos, txn);
-                    if (!group.engine.leads()) return;
-                    if (isTick && areAllAnswered) close(group);
-                    planner.releases(
-                                    id,
-                                    group.state.txns(),
-                                    part -> isTick || part instanceof PartState.Prepared)
-                            .forEach(this::propose);
-                });
+        for (GroupId id : groups.keySet()) {
+            if (!host.isStateTrusted(id)) continue;
+            Group group = groups.get(id);
+            for (Transaction txn : group.state.txns().coordinated()) advance(nowNanos, txn);
+            if (!group.engine.leads()) continue;
+            if (isTick && areAllAnswered) close(group);
+            Predicate<PartState> worthIt = part -> isTick || part instanceof PartState.Prepared;
+            planner.releases(id, group.state.txns(), worthIt).forEach(this::propose);
+        }
     }
 
     private void tick(long nowNanos) {
@@ -254,9 +252,8 @@ public final class TxnDriver {
         if (group == null || !group.engine.leads()) return;
         var name = new StepName(step.command().getClass(), step.txn());
         if (group.ended.contains(name) || !group.proposed.add(name)) return;
-        var write =
-                new ReplicaInput.Write(
-                        CommandCodec.encode(step.command()), new Proposal(group, name));
+        Bytes command = CommandCodec.encode(step.command());
+        var write = new ReplicaInput.Write(command, new Proposal(group, name));
         host.post(step.group(), new ReplicaInput.TxnStep(write));
     }
 
@@ -266,20 +263,14 @@ public final class TxnDriver {
             Caller caller = callers.remove();
             Optional<Transaction> txn = find(caller.txn());
             if (txn.isEmpty() || nowNanos - caller.untilNanos() >= 0) {
-                caller.callback()
-                        .failed(
-                                new Failure.OutcomeUnknown(
-                                        "this member has not seen how transaction "
-                                                + caller.txn()
-                                                + " ends"));
+                String why = "this member has not seen how transaction " + caller.txn() + " ends";
+                caller.callback().failed(new Failure.OutcomeUnknown(why));
             } else if (planner.isComplete(txn.get()) && hasTime()) {
                 if (txn.get().isCommitted()) committed++;
                 else aborted++;
                 Group group = groups.get(caller.txn().coordinator());
-                caller.callback()
-                        .done(
-                                planner.response(txn.get()),
-                                ReplicaPosition.of(group.engine.round(), group.state));
+                ReplicaPosition position = ReplicaPosition.of(group.engine.round(), group.state);
+                caller.callback().done(planner.response(txn.get()), position);
             } else {
                 callers.add(caller);
             }
@@ -302,6 +293,10 @@ public final class TxnDriver {
                 .map(group -> group.state);
     }
 
+    private boolean hasEnded(GroupId group) {
+        return !groups.containsKey(group) && host.hasEnded(group);
+    }
+
     public TxnStats stats() {
         return new TxnStats(open(), committed, aborted);
     }
@@ -316,21 +311,16 @@ public final class TxnDriver {
         long nowNanos = host.nowNanos();
         Map<TxnId, TxnStatus> open = new TreeMap<>();
         Map<TxnId, List<GroupId>> locking = new TreeMap<>();
-        groups.forEach(
-                (id, group) -> {
-                    for (Transaction txn : group.state.txns().coordinated()) {
-                        if (!planner.isComplete(txn)) open.put(txn.id(), describe(nowNanos, txn));
-                    }
-                    group.state
-                            .txns()
-                            .parts()
-                            .forEach(
-                                    (txn, part) -> {
-                                        if (part instanceof PartState.Prepared)
-                                            locking.computeIfAbsent(txn, _ -> new ArrayList<>())
-                                                    .add(id);
-                                    });
-                });
+        for (GroupId id : groups.keySet()) {
+            TxnTable txns = groups.get(id).state.txns();
+            for (Transaction txn : txns.coordinated()) {
+                if (!planner.isComplete(txn)) open.put(txn.id(), describe(nowNanos, txn));
+            }
+            for (Map.Entry<TxnId, PartState> part : txns.parts().entrySet()) {
+                if (part.getValue() instanceof PartState.Prepared)
+                    locking.computeIfAbsent(part.getKey(), _ -> new ArrayList<>()).add(id);
+            }
+        }
         locking.forEach((id, holders) -> open.putIfAbsent(id, describe(nowNanos, id, holders)));
         return List.copyOf(open.values());
     }
@@ -349,30 +339,15 @@ public final class TxnDriver {
      * node's replica of the coordinator group lags.
      */
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
-        boolean isAborted =
-                host.hasEnded(id.coordinator())
-                        || state(id.coordinator())
-                                .filter(state -> state.txns().hasClosed(id))
-                                .isPresent();
+        Optional<TxnTable> table = state(id.coordinator()).map(KeyValueMachine::txns);
+        boolean isClosed = table.filter(txns -> txns.hasClosed(id)).isPresent();
+        boolean isAborted = isClosed || host.hasEnded(id.coordinator());
         return new TxnStatus(
                 id,
                 isAborted ? TxnStatus.Stage.ABORTING : TxnStatus.Stage.PREPARING,
                 Stream.concat(Stream.of(id.coordinator()), holders.stream()).distinct().toList(),
                 isAborted ? holders : List.of(id.coordinator()),
                 age(nowNanos, id));
-    }
-
-    private final class LocalStates implements TxnPlanner.States {
-
-        @Override
-        public Optional<KeyValueMachine> of(GroupId group) {
-            return state(group);
-        }
-
-        @Override
-        public boolean hasEnded(GroupId group) {
-            return !groups.containsKey(group) && host.hasEnded(group);
-        }
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,29 +32,24 @@ import java.util.stream.Stream;
  */
 final class TxnPlanner {
 
-    /** The states that the rules read. */
-    interface States {
-
-        /** A group's state on this node; empty if the node has none that can be trusted. */
-        Optional<KeyValueMachine> of(GroupId group);
-
-        boolean hasEnded(GroupId group);
-    }
-
     /** An entry for the log of a group, on behalf of a transaction. */
     record Step(GroupId group, TxnId txn, Command.TxnStep command) {}
 
     private static final Outcome NOT_KEPT = new Outcome.Refused(new Rejection.ResponseNotCached());
 
-    private final States states;
+    /** A group's state on this node; empty if the node has none that can be trusted. */
+    private final Function<GroupId, Optional<KeyValueMachine>> states;
+
+    private final Predicate<GroupId> hasEnded;
     private long resultBytesRead;
 
-    TxnPlanner(States states) {
+    TxnPlanner(Function<GroupId, Optional<KeyValueMachine>> states, Predicate<GroupId> hasEnded) {
         this.states = states;
+        this.hasEnded = hasEnded;
     }
 
     private Optional<PartState> part(GroupId group, TxnId id) {
-        return states.of(group).flatMap(state -> state.txns().part(id));
+        return states.apply(group).flatMap(state -> state.txns().part(id));
     }
 
     /**
@@ -99,14 +95,14 @@ final class TxnPlanner {
     }
 
     private Optional<Step> awaitVote(Transaction txn, TxnPart part, boolean isOverdue) {
-        if (states.hasEnded(part.group())) {
+        if (hasEnded.test(part.group())) {
             int keyspace = part.keys().findFirst().map(Keys::keyspace).orElse(0);
             return abort(txn, new Rejection.UnknownKeyspace(keyspace));
         }
         if (isOverdue) return abort(txn, new Rejection.TxnTimedOut(part.group()));
         var prepare =
                 new Command.Prepare(txn.id(), txn.caller(), part, txn.txn().writersBeside(part));
-        return states.of(part.group())
+        return states.apply(part.group())
                 .filter(state -> mayVote(state, txn))
                 .map(_ -> new Step(part.group(), txn.id(), prepare));
     }
@@ -137,8 +133,8 @@ final class TxnPlanner {
      */
     private boolean hasFinished(GroupId group, TxnId id) {
         return part(group, id).filter(PartState.Finished.class::isInstance).isPresent()
-                || states.of(group).filter(state -> state.txns().hasReleased(id)).isPresent()
-                || states.hasEnded(group);
+                || states.apply(group).filter(state -> state.txns().hasReleased(id)).isPresent()
+                || hasEnded.test(group);
     }
 
     /** Whether a transaction is aborted, or all groups have finished it. */
@@ -163,7 +159,8 @@ final class TxnPlanner {
                             instanceof PartState.Finished(long revision))
                     || revision == PartState.Finished.LOST) return NOT_KEPT;
             revisions.add(revision);
-            TxnTable.Results its = states.of(part.group()).orElseThrow().txns().results(txn.id());
+            TxnTable.Results its =
+                    states.apply(part.group()).orElseThrow().txns().results(txn.id());
             results.addAll(its.outcomes());
             resultBytesRead += its.bytes();
         }
@@ -194,31 +191,24 @@ final class TxnPlanner {
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();
-        its.parts()
-                .forEach(
-                        (id, part) -> {
-                            GroupId coordinator = id.coordinator();
-                            if (coordinator.equals(participant)
-                                    || steps.containsKey(coordinator)
-                                    || !worthIt.test(part)) return;
-                            Optional<OpenTxns> open =
-                                    states.hasEnded(coordinator)
-                                            ? Optional.of(OpenTxns.NONE)
-                                            : states.of(coordinator)
-                                                    .map(KeyValueMachine::txns)
-                                                    .filter(txns -> txns.hasClosed(id))
-                                                    .map(txns -> txns.openFor(participant));
-                            open.ifPresent(
-                                    txns ->
-                                            steps.put(
-                                                    coordinator,
-                                                    new Step(
-                                                            participant,
-                                                            id,
-                                                            new Command.Release(
-                                                                    coordinator, txns))));
-                        });
+        for (Map.Entry<TxnId, PartState> part : its.parts().entrySet()) {
+            TxnId id = part.getKey();
+            GroupId coordinator = id.coordinator();
+            if (coordinator.equals(participant) || steps.containsKey(coordinator)) continue;
+            if (!worthIt.test(part.getValue())) continue;
+            openIfClosed(id, participant)
+                    .map(open -> new Command.Release(coordinator, open))
+                    .ifPresent(
+                            release -> steps.put(coordinator, new Step(participant, id, release)));
+        }
         return List.copyOf(steps.values());
+    }
+
+    /** The coordinator's open transactions with a participant, if it has closed the given one. */
+    private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
+        if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);
+        Optional<TxnTable> table = states.apply(id.coordinator()).map(KeyValueMachine::txns);
+        return table.filter(txns -> txns.hasClosed(id)).map(txns -> txns.openFor(participant));
     }
 
     /** The groups that a transaction waits for. */
@@ -227,9 +217,7 @@ final class TxnPlanner {
         if (txn.isAborted()) return List.of();
         if (txn.isCommitted())
             return groups.filter(group -> !hasFinished(group, txn.id())).toList();
-        return List.of(
-                groups.filter(group -> part(group, txn.id()).isEmpty())
-                        .findFirst()
-                        .orElse(txn.id().coordinator()));
+        Optional<GroupId> voter = groups.filter(it -> part(it, txn.id()).isEmpty()).findFirst();
+        return List.of(voter.orElse(txn.id().coordinator()));
     }
 }
