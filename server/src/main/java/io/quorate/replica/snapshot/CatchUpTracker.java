@@ -51,22 +51,18 @@ public final class CatchUpTracker {
      * leads.
      */
     public void tick(long nowNanos, EngineStatus engine) {
-        members.entrySet()
-                .removeIf(
-                        each -> {
-                            Long match = engine.matchIndexes().get(each.getKey());
-                            return match == null
-                                    || isDone(nowNanos, each.getValue(), match, engine.lastIndex());
-                        });
+        members.entrySet().removeIf(it -> isDone(nowNanos, it.getKey(), it.getValue(), engine));
     }
 
-    private boolean isDone(long nowNanos, Member member, long match, long lastIndex) {
+    private boolean isDone(long nowNanos, NodeId id, Member member, EngineStatus engine) {
+        Long match = engine.matchIndexes().get(id);
+        if (match == null) return true;
         if (match > member.matchIndex) {
             member.matchIndex = match;
             member.progressNanos = nowNanos;
         }
         if (member.matchIndex >= member.goal) return true;
-        member.goal = lastIndex;
+        member.goal = engine.lastIndex();
         return nowNanos - member.progressNanos >= timeoutNanos;
     }
 

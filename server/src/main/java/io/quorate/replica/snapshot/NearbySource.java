@@ -1,7 +1,8 @@
 package io.quorate.replica.snapshot;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Lets a snapshot cross the link between two sites only once. A member that gets an offer from
@@ -59,10 +60,8 @@ public final class NearbySource {
         offeredNanos = OptionalLong.of(nowNanos);
         long waitNanos = (rank + 1L) * OFFERS_PER_RANK * limits.offerNanos();
         if (isRecent(nowNanos, preparingNanos)) {
-            waitNanos +=
-                    PREPARING_SILENCES * limits.silenceNanos()
-                            + TimeUnit.SECONDS.toNanos(
-                                    offered.bytes() / PREPARING_BYTES_PER_SECOND_MIN);
+            long seconds = offered.bytes() / PREPARING_BYTES_PER_SECOND_MIN;
+            waitNanos += PREPARING_SILENCES * limits.silenceNanos() + SECONDS.toNanos(seconds);
         }
         if (nowNanos - sinceNanos < waitNanos) return true;
         admittedIndex = offered.applied().index();

@@ -57,8 +57,8 @@ public sealed interface SnapshotMessage extends PeerMessage {
     record Chunk(Bytes snapshot, int file, long offset, int crc, Bytes content)
             implements SnapshotMessage {
 
-        static Chunk of(Bytes snapshot, int file, long offset, Bytes content) {
-            return new Chunk(snapshot, file, offset, crc(content), content);
+        static Chunk of(ChunkRequest request, Bytes content) {
+            return new Chunk(request.snapshot, request.file, request.offset, crc(content), content);
         }
 
         boolean hasValidChecksum() {

@@ -16,7 +16,7 @@ public interface SnapshotPort {
     void take();
 
     /** Reads from a snapshot that was taken; {@link SnapshotResult.Read}. */
-    void read(long ticket, Bytes snapshot, int file, long offset, int length);
+    void read(long ticket, SnapshotMessage.ChunkRequest chunk);
 
     /** Deletes a snapshot that this node took. */
     void release(Bytes snapshot);

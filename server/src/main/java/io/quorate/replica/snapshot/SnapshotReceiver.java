@@ -3,12 +3,12 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.store.Store;
+import io.quorate.replica.snapshot.SnapshotMessage.Outcome;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Receives and installs a snapshot. After an offer, it requests the missing chunks, a few at a time
@@ -91,7 +91,7 @@ public final class SnapshotReceiver {
     private int writing;
     private boolean mayHaveLeftovers = true;
     private long commitAtStart = -1;
-    private OptionalLong waitsForSpaceUntil = OptionalLong.empty();
+    private long waitsForSpaceUntilNanos = Long.MIN_VALUE;
 
     public SnapshotReceiver(SnapshotPort snapshots, Owner owner, SnapshotLimits limits) {
         this.snapshots = snapshots;
@@ -108,7 +108,7 @@ public final class SnapshotReceiver {
             source = from;
             owner.send(from, new SnapshotMessage.Busy(offered));
         } else if (offer.manifest().applied().index() <= owner.commitIndex()) {
-            owner.send(from, ended(offered, SnapshotMessage.Outcome.HELD));
+            owner.send(from, new SnapshotMessage.Ended(offered, Outcome.HELD));
         } else if (mustWait(nowNanos, offer.manifest())) {
             owner.send(from, new SnapshotMessage.Busy(offered));
         } else {
@@ -116,33 +116,19 @@ public final class SnapshotReceiver {
         }
     }
 
-    private boolean waitsForSpace(long nowNanos) {
-        return waitsForSpaceUntil.isPresent() && nowNanos < waitsForSpaceUntil.getAsLong();
-    }
-
-    private static SnapshotMessage ended(Bytes id, SnapshotMessage.Outcome outcome) {
-        return new SnapshotMessage.Ended(id, outcome);
-    }
-
     /**
-     * Whether an offer must wait for the current transfer. An older snapshot always waits;
-     * otherwise two slow senders, such as a deposed leader and its successor, would preempt each
-     * other forever.
+     * Whether an offer must wait, for disk space or for the current transfer. An older snapshot
+     * always waits; otherwise two slow senders, such as a deposed leader and its successor, would
+     * preempt each other forever. A sender that only repeats its offer still counts as active: it
+     * is alive, but rate-limited by other receivers.
      */
     private boolean mustWait(long nowNanos, Manifest offered) {
-        if (phase == Phase.IDLE) return waitsForSpace(nowNanos);
-        boolean isOlder = offered.applied().index() < manifest.applied().index();
-        return isOlder || isBusy(nowNanos);
-    }
-
-    /**
-     * Whether the current transfer is active, so that no other offer may preempt it. A sender that
-     * only repeats its offer still counts: it is alive, but rate-limited by other receivers.
-     */
-    private boolean isBusy(long nowNanos) {
         return switch (phase) {
-            case IDLE -> false;
-            case FETCHING -> writing > 0 || silence(nowNanos) < limits.stallNanos();
+            case IDLE -> nowNanos < waitsForSpaceUntilNanos;
+            case FETCHING ->
+                    offered.applied().index() < manifest.applied().index()
+                            || writing > 0
+                            || silence(nowNanos) < limits.stallNanos();
             case BEGINNING, FINISHING, INSTALLING -> true;
         };
     }
@@ -182,9 +168,8 @@ public final class SnapshotReceiver {
         received = result.received().stream().mapToLong(Long::longValue).toArray();
         requested = received.clone();
         long bytesHeld = Arrays.stream(received).sum();
-        owner.event(
-                new SnapshotEvent.ReceivingBegan(
-                        source, manifest.applied().index(), manifest.bytes(), bytesHeld));
+        long index = manifest.applied().index();
+        owner.event(new SnapshotEvent.ReceivingBegan(source, index, manifest.bytes(), bytesHeld));
         requestMore(nowNanos);
     }
 
@@ -261,10 +246,8 @@ public final class SnapshotReceiver {
      */
     public void noSpace(long nowNanos, SnapshotResult.NoSpace result) {
         if (phase == Phase.IDLE || !result.snapshot().equals(id)) return;
-        owner.event(new SnapshotEvent.NotInstalled(source, result.why()));
-        waitsForSpaceUntil = OptionalLong.of(nowNanos + limits.silenceNanos());
-        stop();
-        snapshots.drop();
+        waitsForSpaceUntilNanos = nowNanos + limits.silenceNanos();
+        drop(result.why());
     }
 
     /** The disk could not store the snapshot. */
@@ -278,7 +261,12 @@ public final class SnapshotReceiver {
     }
 
     private void abort(String why) {
-        owner.send(source, ended(id, SnapshotMessage.Outcome.FAILED));
+        owner.send(source, new SnapshotMessage.Ended(id, Outcome.FAILED));
+        drop(why);
+    }
+
+    /** Ends the transfer without an install, and deletes what has arrived. */
+    private void drop(String why) {
         owner.event(new SnapshotEvent.NotInstalled(source, why));
         stop();
         snapshots.drop();
@@ -323,22 +311,18 @@ public final class SnapshotReceiver {
     }
 
     private void declineAsHeld() {
-        owner.send(source, ended(id, SnapshotMessage.Outcome.HELD));
-        owner.event(
-                new SnapshotEvent.NotInstalled(
-                        source, "the log has brought this node as far in the meantime"));
-        stop();
-        snapshots.drop();
+        owner.send(source, new SnapshotMessage.Ended(id, Outcome.HELD));
+        drop("the log has brought this node as far in the meantime");
     }
 
     /** The snapshot is the live state, which a restart will find. */
     public void installed(long nowNanos, SnapshotResult.Installed result) {
         stop();
         owner.installed(manifest, result.store());
-        owner.send(source, ended(id, SnapshotMessage.Outcome.HELD));
+        owner.send(source, new SnapshotMessage.Ended(id, Outcome.HELD));
+        long index = manifest.applied().index();
         owner.event(
-                new SnapshotEvent.Installed(
-                        source, manifest.applied().index(), bytesReceived, nowNanos - beganNanos));
+                new SnapshotEvent.Installed(source, index, bytesReceived, nowNanos - beganNanos));
         snapshots.retire();
     }
 
@@ -350,9 +334,8 @@ public final class SnapshotReceiver {
                 if (!isNewer()) {
                     declineAsHeld();
                 } else if (writing == 0 && isLost(nowNanos)) {
-                    owner.event(
-                            new SnapshotEvent.NotInstalled(
-                                    source, "the sender has stopped sending"));
+                    String why = "the sender has stopped sending";
+                    owner.event(new SnapshotEvent.NotInstalled(source, why));
                     stop();
                     mayHaveLeftovers = true;
                     commitAtStart = owner.commitIndex();

@@ -4,6 +4,7 @@ import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.snapshot.SnapshotMessage.ChunkRequest;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ public final class SnapshotSender {
 
     private static final class Transfer {
         final long beganNanos;
-        final ArrayDeque<SnapshotMessage.ChunkRequest> requests = new ArrayDeque<>();
+        final ArrayDeque<ChunkRequest> requests = new ArrayDeque<>();
         long lastContactNanos;
         long offeredNanos;
         long bytesSent;
@@ -67,7 +68,7 @@ public final class SnapshotSender {
         }
     }
 
-    private record ChunkRead(NodeId to, SnapshotMessage.ChunkRequest request, long begunNanos) {}
+    private record ChunkRead(NodeId to, ChunkRequest request, long begunNanos) {}
 
     private record Current(Bytes id, Manifest manifest) {}
 
@@ -146,7 +147,7 @@ public final class SnapshotSender {
     public void stop() {
         isTakingCorrupt = isTaking;
         release();
-        endAll(CORRUPT);
+        stop(_ -> true, CORRUPT);
     }
 
     /** Aborts the transfers to the matching members. */
@@ -176,7 +177,7 @@ public final class SnapshotSender {
         }
         if (manifest.isEmpty()) {
             owner.event(new SnapshotEvent.NotTaken());
-            endAll("this node could not take a snapshot");
+            stop(_ -> true, "this node could not take a snapshot");
             return;
         }
         Manifest of = manifest.get();
@@ -224,7 +225,7 @@ public final class SnapshotSender {
     }
 
     /** A receiver requests a chunk. */
-    public void receive(long nowNanos, NodeId from, SnapshotMessage.ChunkRequest request) {
+    public void receive(long nowNanos, NodeId from, ChunkRequest request) {
         Transfer transfer = transfers.get(from);
         if (transfer == null || !isServed(request)) return;
         transfer.lastContactNanos = nowNanos;
@@ -236,7 +237,7 @@ public final class SnapshotSender {
         serve();
     }
 
-    private boolean isServed(SnapshotMessage.ChunkRequest request) {
+    private boolean isServed(ChunkRequest request) {
         if (current.isEmpty() || !current.get().id().equals(request.snapshot())) return false;
         List<SnapshotFile> files = current.get().manifest().files();
         return request.file() >= 0
@@ -274,29 +275,18 @@ public final class SnapshotSender {
     public void read(SnapshotResult.Read result) {
         ChunkRead chunkRead = chunkReads.remove(result.ticket());
         if (chunkRead == null || current.isEmpty()) return;
-        SnapshotMessage.ChunkRequest request = chunkRead.request();
+        ChunkRequest request = chunkRead.request();
         if (!current.get().id().equals(request.snapshot())) return;
         if (result.content().isEmpty()) {
             release();
-            endAll("this node cannot read the snapshot");
+            stop(_ -> true, "this node cannot read the snapshot");
             return;
         }
         Transfer transfer = transfers.get(chunkRead.to());
         if (transfer == null) return;
         transfer.bytesSent += request.length();
-        owner.send(
-                chunkRead.to(),
-                SnapshotMessage.Chunk.of(
-                        request.snapshot(),
-                        request.file(),
-                        request.offset(),
-                        result.content().get()));
+        owner.send(chunkRead.to(), SnapshotMessage.Chunk.of(request, result.content().get()));
         serve();
-    }
-
-    private void endAll(String why) {
-        List<NodeId> all = new ArrayList<>(transfers.keySet());
-        for (NodeId to : all) end(to, why);
     }
 
     private void end(NodeId to, String why) {
@@ -312,15 +302,10 @@ public final class SnapshotSender {
             Optional<NodeId> next = nextRequester();
             if (next.isEmpty()) return;
             lastServed = next;
-            SnapshotMessage.ChunkRequest request = transfers.get(next.get()).requests.remove();
+            ChunkRequest request = transfers.get(next.get()).requests.remove();
             rate.spend(request.length());
             chunkReads.put(++lastTicket, new ChunkRead(next.get(), request, lastNanos));
-            snapshots.read(
-                    lastTicket,
-                    request.snapshot(),
-                    request.file(),
-                    request.offset(),
-                    request.length());
+            snapshots.read(lastTicket, request);
         }
     }
 
@@ -356,16 +341,14 @@ public final class SnapshotSender {
         serve();
         if (current.isEmpty()) return;
         List<NodeId> silent = new ArrayList<>();
-        transfers.forEach(
-                (to, transfer) -> {
-                    long quiet = nowNanos - transfer.lastContactNanos;
-                    long unoffered = nowNanos - transfer.offeredNanos;
-                    if (quiet >= limits.silenceNanos()) {
-                        silent.add(to);
-                    } else if (Math.min(quiet, unoffered) >= limits.offerNanos()) {
-                        offer(nowNanos, to, transfer, current.get().manifest());
-                    }
-                });
+        for (NodeId to : transfers.keySet()) {
+            Transfer transfer = transfers.get(to);
+            long quiet = nowNanos - transfer.lastContactNanos;
+            long unoffered = nowNanos - transfer.offeredNanos;
+            if (quiet >= limits.silenceNanos()) silent.add(to);
+            else if (Math.min(quiet, unoffered) >= limits.offerNanos())
+                offer(nowNanos, to, transfer, current.get().manifest());
+        }
         for (NodeId to : silent) end(to, "it does not answer");
     }
 

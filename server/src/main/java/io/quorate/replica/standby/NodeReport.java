@@ -50,23 +50,17 @@ public record NodeReport(
         static Cut of(KeyValueMachine state, Optional<Long> lagMillis) {
             TxnTable txns = state.txns();
             List<Prepared> prepared = new ArrayList<>();
-            txns.parts()
-                    .forEach(
-                            (id, part) -> {
-                                if (part instanceof PartState.Prepared its)
-                                    prepared.add(new Prepared(id, txns.hash(id), its.writers()));
-                            });
+            for (TxnId id : txns.parts().keySet()) {
+                if (txns.parts().get(id) instanceof PartState.Prepared its)
+                    prepared.add(new Prepared(id, txns.hash(id), its.writers()));
+            }
             List<TxnId> committed =
                     txns.coordinated().stream()
                             .filter(Transaction::isCommitted)
                             .map(Transaction::id)
                             .toList();
-            return new Cut(
-                    state.applied().index(),
-                    lagMillis,
-                    new TreeMap<>(txns.checksums()),
-                    committed,
-                    prepared);
+            var checksums = new TreeMap<>(txns.checksums());
+            return new Cut(state.applied().index(), lagMillis, checksums, committed, prepared);
         }
     }
 

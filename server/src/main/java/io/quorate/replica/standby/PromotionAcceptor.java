@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.List;
@@ -77,16 +78,15 @@ final class PromotionAcceptor {
         boolean isFinal =
                 state.promised().isPresent()
                         && monitor.haveGrantsEnded(nowNanos)
-                        && context.groups.values().stream()
-                                .allMatch(group -> group.replica().isFrozen());
+                        && context.allGroups(group -> group.replica().isFrozen());
         if (!isFinal && isPromised(request)) return Optional.empty();
         List<NodeId> answering =
                 context.votersOutside(context.config.site()).stream()
                         .filter(voter -> !monitor.isSilent(nowNanos, voter))
                         .toList();
+        long sinceAskedNanos = nowNanos - askedNanos.orElse(nowNanos);
         boolean isBusy =
-                askedNanos.stream()
-                        .anyMatch(asked -> nowNanos - asked < 2 * context.config.periodNanos());
+                askedNanos.isPresent() && sinceAskedNanos < 2 * context.config.periodNanos();
         return Optional.of(
                 new StandbyMessage.Reply(
                         request.epoch(), stored, report(nowNanos), isFinal, answering, isBusy));
@@ -104,7 +104,7 @@ final class PromotionAcceptor {
         Directory directory = context.first().state().directory();
         return directory.version() == context.host.directory().version()
                 && context.groups.keySet().containsAll(StandbyContext.groupsOf(directory))
-                && context.groups.values().stream().allMatch(group -> group.replica().isIntact());
+                && context.allGroups(group -> group.replica().isIntact());
     }
 
     private void vote(long nowNanos, PromotionState.Ballot ballot, PromotionState next) {
@@ -115,24 +115,17 @@ final class PromotionAcceptor {
     private NodeReport report(long nowNanos) {
         KeyValueMachine first = context.first().state();
         SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
-        for (GroupId group : StandbyContext.groupsOf(first.directory()))
+        SortedMap<GroupId, Long> revisions = new TreeMap<>();
+        for (GroupId group : StandbyContext.groupsOf(first.directory())) {
+            KeyValueMachine its = context.groups.get(group).state();
             cuts.put(
                     group,
-                    NodeReport.Cut.of(
-                            context.groups.get(group).state(),
-                            monitor.lagMillis(nowNanos, context.self, group)));
-        SortedMap<GroupId, Long> revisions = new TreeMap<>();
-        if (first.clusterVersion() >= ClusterVersion.WITH_REPORTED_REVISIONS)
-            cuts.keySet()
-                    .forEach(
-                            group ->
-                                    revisions.put(
-                                            group, context.groups.get(group).state().revision()));
-        return new NodeReport(
-                first.directory().sites(),
-                first.members().orElse(context.members()),
-                cuts,
-                revisions);
+                    NodeReport.Cut.of(its, monitor.lagMillis(nowNanos, context.self, group)));
+            if (first.clusterVersion() >= ClusterVersion.WITH_REPORTED_REVISIONS)
+                revisions.put(group, its.revision());
+        }
+        Members members = first.members().orElse(context.members());
+        return new NodeReport(first.directory().sites(), members, cuts, revisions);
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Coordinates the promotion of a standby site to primary. It first inspects the site's nodes, which
@@ -148,13 +149,10 @@ final class PromotionCoordinator {
     private String whyNoQuorum() {
         var missing = new TreeSet<>(asked);
         missing.removeAll(replies.keySet());
-        return "a promotion needs "
-                + context.self
-                + " and a majority of site "
-                + request.site()
-                + ", and these are down, corrupt, without disk space or"
-                + " still starting: "
-                + NodeId.join(missing);
+        String why =
+                "a promotion needs %s and a majority of site %s, and these are down, corrupt,"
+                        + " without disk space or still starting: %s";
+        return why.formatted(context.self, request.site(), NodeId.join(missing));
     }
 
     private SortedSet<NodeId> answering() {
@@ -187,26 +185,24 @@ final class PromotionCoordinator {
             step = Step.ENDED;
             request.callback().done(outcome());
         } else if (isAllowed(outcome())) {
-            long round =
-                    replies.values().stream()
-                            .flatMap(reply -> reply.state().promised().stream())
-                            .mapToLong(PromotionState.Ballot::round)
-                            .max()
-                            .orElse(0);
+            long round = promises().mapToLong(PromotionState.Ballot::round).max().orElse(0);
             ballot = Optional.of(new PromotionState.Ballot(round + 1, context.self));
             begin(nowNanos, Step.FREEZE, new StandbyMessage.Freeze(epoch, ballot.get()));
         }
     }
 
+    /** The ballots that the responding nodes have promised. */
+    private Stream<PromotionState.Ballot> promises() {
+        return replies.values().stream().flatMap(reply -> reply.state().promised().stream());
+    }
+
     private String whyPrimaryAnswers() {
-        boolean areFrozen =
-                replies.values().stream().anyMatch(reply -> reply.state().promised().isPresent());
-        return "the primary site still answers ("
-                + NodeId.join(answering())
-                + "): stop these members, or "
-                + (areFrozen
+        String remedy =
+                promises().findAny().isPresent()
                         ? "replace those that an earlier attempt has frozen"
-                        : "use 'kvctl standby switchover'");
+                        : "use 'kvctl standby switchover'";
+        String voters = NodeId.join(answering());
+        return "the primary site still answers (" + voters + "): stop these members, or " + remedy;
     }
 
     private PromotionRequest.Result outcome() {
@@ -241,11 +237,8 @@ final class PromotionCoordinator {
         PromotionRequest.Result outcome = outcome();
         if (!isAllowed(outcome)) return;
         result = Optional.of(outcome);
-        begin(
-                nowNanos,
-                Step.ACCEPT,
-                new StandbyMessage.Accept(
-                        new PromotionState.Vote(ballot.orElseThrow(), outcome.plan())));
+        var vote = new PromotionState.Vote(ballot.orElseThrow(), outcome.plan());
+        begin(nowNanos, Step.ACCEPT, new StandbyMessage.Accept(vote));
     }
 
     /** Starts the next step, with only the nodes that responded in the last one. */

@@ -25,6 +25,10 @@ import java.util.SortedMap;
  */
 public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
 
+    private static final String LOST =
+            "the promotion goes on from entry %s of group %s, which this node's journal has lost:"
+                    + " run --sole-survivor on another member of the site";
+
     /** The node whose log survives in a group, and the last index that is kept. */
     public record Source(NodeId node, long index) {}
 
@@ -72,14 +76,7 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         else if (committed == source.index + 1) return;
         else if (committed == source.index && found.hole().isEmpty())
             records = ForcedMembership.records(self, engine, found, members, committed + 1);
-        else
-            throw new IOException(
-                    "the promotion goes on from entry "
-                            + source.index
-                            + " of group "
-                            + group.value()
-                            + ", which this node's journal has lost: run --sole-survivor"
-                            + " on another member of the site");
+        else throw new IOException(LOST.formatted(source.index, group.value()));
         journal.write(List.of(new GroupAppend(group, records)));
     }
 }

@@ -15,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The reports from the nodes of one site, and the promotion plan derived from them. */
 record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
@@ -70,12 +71,9 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
-            lags.put(
-                    group,
-                    plan.members().ids().stream()
-                            .flatMap(node -> cut(node, group).stream())
-                            .flatMap(cut -> cut.lagMillis().stream())
-                            .min(Long::compare));
+            Stream<NodeReport.Cut> cuts =
+                    plan.members().ids().stream().flatMap(node -> cut(node, group).stream());
+            lags.put(group, cuts.flatMap(cut -> cut.lagMillis().stream()).min(Long::compare));
         }
         return lags;
     }
@@ -86,12 +84,11 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
      */
     SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
         SortedMap<GroupId, Long> last = new TreeMap<>();
-        plan.sources()
-                .forEach(
-                        (group, source) ->
-                                Optional.ofNullable(byNode.get(source.node()))
-                                        .map(report -> report.revisions().get(group))
-                                        .ifPresent(revision -> last.put(group, revision)));
+        for (GroupId group : plan.sources().keySet()) {
+            NodeReport source = byNode.get(plan.sources().get(group).node());
+            if (source != null && source.revisions().containsKey(group))
+                last.put(group, source.revisions().get(group));
+        }
         return last;
     }
 
@@ -108,10 +105,8 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
      */
     SortedSet<GroupId> torn(PromotionPlan plan, Predicate<GroupId> hasEnded) {
         SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
-        plan.sources()
-                .forEach(
-                        (group, source) ->
-                                cut(source.node(), group).ifPresent(its -> cuts.put(group, its)));
+        for (GroupId group : plan.sources().keySet())
+            cut(plan.sources().get(group).node(), group).ifPresent(its -> cuts.put(group, its));
         Set<TxnId> committed = new TreeSet<>();
         cuts.values().forEach(cut -> committed.addAll(cut.committed()));
         SortedMap<GroupId, SortedMap<GroupId, Long>> sums = new TreeMap<>();

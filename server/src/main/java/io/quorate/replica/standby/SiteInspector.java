@@ -7,6 +7,7 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -22,35 +23,34 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
     StandbyStatus status(Optional<String> fence) {
         Directory directory = context.host.directory();
         Members cluster = context.members();
-        List<KeyspaceLocation> rings =
-                directory.locations().stream().filter(it -> it.ring().isPresent()).toList();
-        boolean isSwitching =
-                context.groups.values().stream()
-                        .map(group -> group.engine().members())
-                        .anyMatch(
-                                its ->
-                                        its.switchovers() != cluster.switchovers()
-                                                || !its.voters().equals(cluster.nextVoters())
-                                                || its.isJoint());
+        List<String> rings = new ArrayList<>();
+        List<String> moving = new ArrayList<>();
+        for (KeyspaceLocation location : directory.locations()) {
+            if (location.ring().isEmpty()) continue;
+            rings.add(location.keyspace().name());
+            if (location.ring().get().holders().stream().anyMatch(cluster::staysLearner))
+                moving.add(location.keyspace().name());
+        }
         return new StandbyStatus(
                 directory.sites().names().stream().map(this::describe).toList(),
                 directory.sites().timeoutNanos(),
                 fence,
-                isSwitching && cluster.switchovers() > 0,
-                context.groups.values().stream()
-                        .allMatch(
-                                group ->
-                                        group.engine().leader().isPresent()
-                                                && group.state().epoch()
-                                                        >= acceptor.promotedEpoch()),
-                rings.stream().map(it -> it.keyspace().name()).toList(),
-                rings.stream()
-                        .filter(
-                                it ->
-                                        it.ring().orElseThrow().holders().stream()
-                                                .anyMatch(cluster::staysLearner))
-                        .map(it -> it.keyspace().name())
-                        .toList());
+                cluster.switchovers() > 0 && !context.allGroups(this::hasSwitched),
+                context.allGroups(this::isLed),
+                rings,
+                moving);
+    }
+
+    private boolean hasSwitched(StandbyContext.Group group) {
+        Members its = group.engine().members();
+        return its.switchovers() == context.members().switchovers()
+                && its.voters().equals(context.members().nextVoters())
+                && !its.isJoint();
+    }
+
+    private boolean isLed(StandbyContext.Group group) {
+        return group.engine().leader().isPresent()
+                && group.state().epoch() >= acceptor.promotedEpoch();
     }
 
     private StandbyStatus.Site describe(String site) {
@@ -61,29 +61,22 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
                 acceptor.mode() == StandbyMessage.Mode.FENCED
                         ? acceptor.state().plan().orElseThrow().site().equals(site)
                         : !Collections.disjoint(members, context.members().voters());
-        List<GroupId> lagging = isPrimary ? List.of() : StandbyContext.groupsOf(directory);
-        return new StandbyStatus.Site(
-                site,
-                isPrimary,
-                members.stream().map(node -> new StandbyStatus.Node(node, mode(node))).toList(),
-                lagging.stream()
-                        .map(
-                                group ->
-                                        new StandbyStatus.Lag(
-                                                group,
-                                                StandbyStatus.keyspaceOf(directory, group),
-                                                monitor.lagMillis(now, site, group)))
-                        .toList());
+        List<StandbyStatus.Node> nodes =
+                members.stream().map(node -> new StandbyStatus.Node(node, mode(node))).toList();
+        if (isPrimary) return new StandbyStatus.Site(site, true, nodes, List.of());
+        List<StandbyStatus.Lag> lags = new ArrayList<>();
+        for (GroupId group : StandbyContext.groupsOf(directory)) {
+            String keyspace = StandbyStatus.keyspaceOf(directory, group);
+            lags.add(new StandbyStatus.Lag(group, keyspace, monitor.lagMillis(now, site, group)));
+        }
+        return new StandbyStatus.Site(site, false, nodes, lags);
     }
 
     private Optional<StandbyMessage.Mode> mode(NodeId node) {
         if (node.equals(context.self)) return Optional.of(acceptor.mode());
-        return monitor.last(node)
-                .filter(
-                        _ ->
-                                monitor.isUp(context.host.nowNanos(), node)
-                                        && context.host.connected().contains(node))
-                .map(StandbyMessage.Heartbeat::mode);
+        if (!monitor.isUp(context.host.nowNanos(), node)
+                || !context.host.connected().contains(node)) return Optional.empty();
+        return monitor.last(node).map(StandbyMessage.Heartbeat::mode);
     }
 
     /** The members of a site, without those that are being removed. */
@@ -97,18 +90,13 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
     Optional<String> whyNoSwitchover(String site) {
         SortedSet<NodeId> members = members(site);
         var missing = new TreeSet<>(context.members().target().ids());
-        missing.removeIf(
-                node ->
-                        !context.isIn(site, node)
-                                || (members.contains(node)
-                                        && mode(node)
-                                                .equals(Optional.of(StandbyMessage.Mode.ACTIVE))));
-        if (!missing.isEmpty())
-            return Optional.of(
-                    "site "
-                            + site
-                            + " lacks members that are down, frozen or still joining: "
-                            + NodeId.join(missing));
+        Optional<StandbyMessage.Mode> active = Optional.of(StandbyMessage.Mode.ACTIVE);
+        missing.removeIf(node -> !context.isIn(site, node));
+        missing.removeIf(node -> members.contains(node) && mode(node).equals(active));
+        if (!missing.isEmpty()) {
+            String why = "site %s lacks members that are down, frozen or still joining: %s";
+            return Optional.of(why.formatted(site, NodeId.join(missing)));
+        }
         if (members.isEmpty())
             return context.whyNoSite(site)
                     .or(() -> Optional.of("site " + site + " has no members left"));
@@ -123,13 +111,10 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
                 if (group.engine().members().voters().contains(node)) continue;
                 Optional<Long> lag = monitor.lagMillis(now, node, group.id());
                 if (lag.filter(millis -> millis <= lagMillisMax).isPresent()) continue;
-                return Optional.of(
-                        node
-                                + " lags in keyspace "
-                                + StandbyStatus.keyspaceOf(context.host.directory(), group.id())
-                                + " by "
-                                + lag.map(millis -> millis / 1_000 + " s").orElse("an unknown time")
-                                + ": wait until it has caught up");
+                String keyspace = StandbyStatus.keyspaceOf(context.host.directory(), group.id());
+                String time = lag.map(millis -> millis / 1_000 + " s").orElse("an unknown time");
+                String why = "%s lags in keyspace %s by %s: wait until it has caught up";
+                return Optional.of(why.formatted(node, keyspace, time));
             }
         }
         return Optional.empty();
@@ -137,24 +122,14 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
 
     private Optional<String> whyTooSmall(String site, int size) {
         for (KeyspaceLocation location : context.host.directory().locations()) {
-            int copies =
-                    location.ring()
-                            .map(
-                                    ring ->
-                                            ring.target()
-                                                    .map(Ring.Target::settings)
-                                                    .orElse(ring.settings())
-                                                    .copies())
-                            .orElse(0);
-            if (copies > size)
-                return Optional.of(
-                        "keyspace "
-                                + location.keyspace().name()
-                                + " has "
-                                + copies
-                                + " copies, and site "
-                                + site
-                                + " lacks members for them: add some, or alter the keyspace");
+            if (location.ring().isEmpty()) continue;
+            Ring ring = location.ring().get();
+            int copies = ring.target().map(Ring.Target::settings).orElse(ring.settings()).copies();
+            if (copies <= size) continue;
+            String why =
+                    "keyspace %s has %s copies, and site %s lacks members for them: add some, or"
+                            + " alter the keyspace";
+            return Optional.of(why.formatted(location.keyspace().name(), copies, site));
         }
         return Optional.empty();
     }

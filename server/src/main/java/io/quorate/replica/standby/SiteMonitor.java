@@ -3,6 +3,7 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Sites;
+import io.quorate.replica.api.Failure;
 
 import java.util.Comparator;
 import java.util.Optional;
@@ -33,6 +34,10 @@ final class SiteMonitor {
         long heardNanos;
         long leaseEndNanos = Long.MIN_VALUE;
         SortedMap<GroupId, Long> asOfNanos = new TreeMap<>();
+
+        StandbyMessage.Echo echo(long nowNanos, long grantNanos) {
+            return new StandbyMessage.Echo(last.sent(), nowNanos - heardNanos, grantNanos);
+        }
     }
 
     private final StandbyContext context;
@@ -58,13 +63,7 @@ final class SiteMonitor {
         long grantNanos = grants ? stored.timeoutNanos() : 0;
         if (grantNanos > 0) grantEndNanos = Math.max(grantEndNanos, nowNanos + grantNanos);
         Optional<StandbyMessage.Echo> echo =
-                Optional.ofNullable(peers.get(to))
-                        .map(
-                                peer ->
-                                        new StandbyMessage.Echo(
-                                                peer.last.sent(),
-                                                nowNanos - peer.heardNanos,
-                                                grantNanos));
+                Optional.ofNullable(peers.get(to)).map(peer -> peer.echo(nowNanos, grantNanos));
         SortedMap<GroupId, Long> lags = new TreeMap<>();
         for (GroupId group : context.groups.keySet())
             lagMillis(nowNanos, context.self, group).ifPresent(lag -> lags.put(group, lag));
@@ -93,21 +92,14 @@ final class SiteMonitor {
     private void confirmed(Peer peer, StandbyMessage.Echo echo) {
         long sentNanos = echo.sent().nanos();
         peer.echoedNanos = Math.max(peer.echoedNanos, sentNanos);
+        long leaseEndNanos = sentNanos + (long) (TRUSTED_SHARE * echo.grantNanos());
         // Ignore a lease from a peer with newer site assignments: the majority may have changed.
         if (peer.last.sitesVersion() <= context.sites().version())
-            peer.leaseEndNanos =
-                    Math.max(
-                            peer.leaseEndNanos,
-                            sentNanos + (long) (TRUSTED_SHARE * echo.grantNanos()));
-        peer.last
-                .lagMillis()
-                .forEach(
-                        (group, lag) ->
-                                peer.asOfNanos.put(
-                                        group,
-                                        sentNanos
-                                                + (long) (TRUSTED_SHARE * echo.heldNanos())
-                                                - lag * NANOS_PER_MILLI));
+            peer.leaseEndNanos = Math.max(peer.leaseEndNanos, leaseEndNanos);
+        long echoedNanos = sentNanos + (long) (TRUSTED_SHARE * echo.heldNanos());
+        SortedMap<GroupId, Long> lags = peer.last.lagMillis();
+        lags.forEach(
+                (group, lag) -> peer.asOfNanos.put(group, echoedNanos - lag * NANOS_PER_MILLI));
         peer.asOfNanos.keySet().retainAll(context.groups.keySet());
     }
 
@@ -117,7 +109,16 @@ final class SiteMonitor {
     }
 
     /** The lease from one site's majority, and when it expires. */
-    record Lease(String site, long endNanos) {}
+    record Lease(String site, long endNanos) {
+
+        /** Why this node is fenced once the lease has expired. */
+        Failure.Fenced expiry() {
+            String why =
+                    "has stopped, because no majority of site %s has answered it within the"
+                            + " standby timeout";
+            return new Failure.Fenced(why.formatted(site));
+        }
+    }
 
     /**
      * The lease that expires first, until which this node may serve; empty without a standby

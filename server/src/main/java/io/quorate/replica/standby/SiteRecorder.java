@@ -1,5 +1,6 @@
 package io.quorate.replica.standby;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
@@ -29,13 +30,10 @@ final class SiteRecorder {
     /** Whether sites are in use: they are recorded, or a member names one and all support them. */
     boolean areSitesUsed() {
         if (!context.sites().equals(Sites.NONE)) return true;
-        return context.first().state().clusterVersion() >= ClusterVersion.WITH_SITES
-                && context.members().ids().stream()
-                        .anyMatch(
-                                member ->
-                                        !context.siteOf(member)
-                                                .orElse(Sites.DEFAULT)
-                                                .equals(Sites.DEFAULT));
+        if (context.first().state().clusterVersion() < ClusterVersion.WITH_SITES) return false;
+        return context.members().ids().stream()
+                .flatMap(member -> context.siteOf(member).stream())
+                .anyMatch(site -> !site.equals(Sites.DEFAULT));
     }
 
     /** Proposes the next change of the site assignments, if this node leads and one is due. */
@@ -56,10 +54,8 @@ final class SiteRecorder {
 
     private void propose(Sites next) {
         isProposing = true;
-        context.host.post(
-                GroupId.FIRST,
-                new ReplicaInput.Write(
-                        CommandCodec.encode(new Command.SetSites(next)),
-                        WriteCallback.always(() -> isProposing = false)));
+        Bytes command = CommandCodec.encode(new Command.SetSites(next));
+        WriteCallback onDone = WriteCallback.always(() -> isProposing = false);
+        context.host.post(GroupId.FIRST, new ReplicaInput.Write(command, onDone));
     }
 }

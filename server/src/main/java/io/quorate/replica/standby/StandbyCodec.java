@@ -12,6 +12,7 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -110,10 +111,8 @@ public final class StandbyCodec {
     private static void write(RowWriter to, StandbyMessage.Reply it) {
         write(to.varint(it.epoch()), it.state());
         it.report().sites().write(to);
-        write(
-                to.sized(it.report().members().encode()),
-                it.report().groups(),
-                cut -> write(to, cut));
+        to.sized(it.report().members().encode());
+        write(to, it.report().groups(), cut -> write(to, cut));
         write(to, it.isFinal());
         write(to.list(it.answering(), node -> to.text(node.name())), it.isBusy());
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
@@ -136,10 +135,8 @@ public final class StandbyCodec {
     }
 
     private static void write(RowWriter to, NodeReport.Cut cut) {
-        write(
-                to.varint(cut.index()).optional(cut.lagMillis(), to::varint),
-                cut.checksums(),
-                to::fixedLong);
+        to.varint(cut.index()).optional(cut.lagMillis(), to::varint);
+        write(to, cut.checksums(), to::fixedLong);
         to.list(cut.committed(), id -> TxnCodec.write(to, id));
         to.list(
                 cut.prepared(),
@@ -155,13 +152,11 @@ public final class StandbyCodec {
                 from.optional(from::varint),
                 byGroup(from, from::fixedLong),
                 from.list(ELEMENTS_MAX, () -> TxnCodec.id(from)),
-                from.list(
-                        ELEMENTS_MAX,
-                        () ->
-                                new NodeReport.Prepared(
-                                        TxnCodec.id(from),
-                                        from.fixedLong(),
-                                        TxnCodec.groups(from))));
+                from.list(ELEMENTS_MAX, () -> prepared(from)));
+    }
+
+    private static NodeReport.Prepared prepared(RowReader from) {
+        return new NodeReport.Prepared(TxnCodec.id(from), from.fixedLong(), TxnCodec.groups(from));
     }
 
     private static void write(RowWriter to, PromotionState state) {
@@ -228,12 +223,11 @@ public final class StandbyCodec {
     }
 
     private static <T> void write(RowWriter to, SortedMap<GroupId, T> byGroup, Consumer<T> value) {
-        to.list(
-                byGroup.entrySet(),
-                entry -> {
-                    to.varint(entry.getKey().value());
-                    value.accept(entry.getValue());
-                });
+        to.varint(byGroup.size());
+        for (Map.Entry<GroupId, T> entry : byGroup.entrySet()) {
+            to.varint(entry.getKey().value());
+            value.accept(entry.getValue());
+        }
     }
 
     private static <T> SortedMap<GroupId, T> byGroup(RowReader from, Supplier<T> value) {

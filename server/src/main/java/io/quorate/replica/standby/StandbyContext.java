@@ -10,12 +10,14 @@ import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.GroupReplica;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What the parts of the {@link StandbyDriver} share: the node, and its consensus groups. */
@@ -47,6 +49,10 @@ final class StandbyContext {
         this.host = host;
     }
 
+    boolean allGroups(Predicate<Group> holds) {
+        return groups.values().stream().allMatch(holds);
+    }
+
     Group first() {
         return groups.get(GroupId.FIRST);
     }
@@ -62,12 +68,11 @@ final class StandbyContext {
 
     /** Group 1, and the consensus groups that a directory names. */
     static List<GroupId> groupsOf(Directory directory) {
-        return Stream.concat(
-                        Stream.of(GroupId.FIRST),
-                        directory.locations().stream()
-                                .filter(it -> it.ring().isEmpty())
-                                .map(KeyspaceLocation::group))
-                .toList();
+        List<GroupId> all = new ArrayList<>(List.of(GroupId.FIRST));
+        for (KeyspaceLocation it : directory.locations()) {
+            if (it.ring().isEmpty()) all.add(it.group());
+        }
+        return all;
     }
 
     /** The site that a node has announced, or else the one recorded for it. */
@@ -93,13 +98,10 @@ final class StandbyContext {
     Optional<String> whyNoSite(String site) {
         SortedSet<String> names = sites().names();
         if (names.contains(site)) return Optional.empty();
-        return Optional.of(
-                names.isEmpty()
-                        ? "the cluster has no sites: start its members with --site"
-                        : "no member is in site '"
-                                + site
-                                + "'; the sites are "
-                                + String.join(", ", names));
+        if (names.isEmpty())
+            return Optional.of("the cluster has no sites: start its members with --site");
+        String all = String.join(", ", names);
+        return Optional.of("no member is in site '" + site + "'; the sites are " + all);
     }
 
     void send(NodeId to, StandbyMessage message) {

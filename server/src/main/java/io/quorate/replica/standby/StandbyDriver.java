@@ -34,6 +34,8 @@ public final class StandbyDriver {
     /** Ticks per heartbeat period. Each tick repeats promotion requests and checks the relays. */
     private static final int TICKS_PER_PERIOD = 5;
 
+    private static final String FROZEN = "is frozen until 'kvctl standby promote %s' is complete";
+
     private final StandbyContext context;
     private final StandbyHost host;
     private final SiteMonitor monitor;
@@ -65,11 +67,8 @@ public final class StandbyDriver {
         context = new StandbyContext(config, host);
         monitor = new SiteMonitor(context);
         recorder = new SiteRecorder(context, monitor);
-        acceptor =
-                new PromotionAcceptor(
-                        context,
-                        monitor,
-                        stored.pending(config.self()).isPresent() ? stored.cut() : stored);
+        PromotionState state = stored.pending(config.self()).isPresent() ? stored.cut() : stored;
+        acceptor = new PromotionAcceptor(context, monitor, state);
         inspector = new SiteInspector(context, monitor, acceptor);
         router = new RelayRouter(context, monitor);
         site = SiteStatus.plain(config.self());
@@ -116,16 +115,7 @@ public final class StandbyDriver {
         if (!next.equals(site)) site = next; // Each turn of a replica compares it.
         Optional<SiteMonitor.Lease> lease = monitor.lease().filter(_ -> isActive);
         leaseEndNanos = lease.map(SiteMonitor.Lease::endNanos).orElse(Long.MAX_VALUE);
-        expired =
-                lease.map(
-                                its ->
-                                        site.fenced(
-                                                new Failure.Fenced(
-                                                        "has stopped, because no majority of site "
-                                                                + its.site()
-                                                                + " has answered it within the"
-                                                                + " standby timeout")))
-                        .orElse(site);
+        expired = lease.map(its -> site.fenced(its.expiry())).orElse(site);
         if (isActive || !wasActive) return;
         router.clear();
         context.groups.keySet().forEach(group -> host.post(group, new ReplicaInput.Tick()));
@@ -134,11 +124,7 @@ public final class StandbyDriver {
     private Optional<String> isolation() {
         return switch (acceptor.mode()) {
             case ACTIVE -> Optional.empty();
-            case FROZEN ->
-                    Optional.of(
-                            "is frozen until 'kvctl standby promote "
-                                    + context.config.site()
-                                    + "' is complete");
+            case FROZEN -> Optional.of(FROZEN.formatted(context.config.site()));
             case FENCED ->
                     Optional.of(
                             "is fenced, because "
@@ -199,14 +185,11 @@ public final class StandbyDriver {
     /** Sends a peer a heartbeat, and the last promotion plan if the peer may lack it. */
     private void greet(long nowNanos, NodeId peer) {
         monitor.send(nowNanos, peer, acceptor.promotedEpoch(), acceptor.mode());
-        acceptor.state()
-                .plan()
-                .filter(plan -> plan.names(peer) || acceptor.mode() == StandbyMessage.Mode.FENCED)
-                .filter(
-                        plan ->
-                                monitor.last(peer).stream()
-                                        .allMatch(its -> its.epoch() < plan.epoch()))
-                .ifPresent(plan -> context.send(peer, new StandbyMessage.Promoted(plan)));
+        if (acceptor.state().plan().isEmpty()) return;
+        PromotionPlan plan = acceptor.state().plan().get();
+        if (!plan.names(peer) && acceptor.mode() != StandbyMessage.Mode.FENCED) return;
+        if (monitor.last(peer).stream().allMatch(its -> its.epoch() < plan.epoch()))
+            context.send(peer, new StandbyMessage.Promoted(plan));
     }
 
     private void measureLags(long nowNanos) {
@@ -258,13 +241,10 @@ public final class StandbyDriver {
         if (epoch == 0) return true;
         Optional<PromotionPlan> plan = acceptor.state().plan();
         if (plan.isPresent() && plan.get().names(peer)) return plan.get().includes(peer);
-        return (context.members().epoch() == epoch && context.members().find(peer).isPresent())
-                || monitor.last(peer)
-                        .filter(
-                                its ->
-                                        its.epoch() >= epoch
-                                                && its.mode() == StandbyMessage.Mode.ACTIVE)
-                        .isPresent();
+        if (context.members().epoch() == epoch && context.members().find(peer).isPresent())
+            return true;
+        return monitor.last(peer).stream()
+                .anyMatch(its -> its.epoch() >= epoch && its.mode() == StandbyMessage.Mode.ACTIVE);
     }
 
     private void receive(NodeId from, Relayed relayed, Mailboxes replicas) {
@@ -336,26 +316,12 @@ public final class StandbyDriver {
     /** Begins to promote this node's site. */
     public void promote(PromotionRequest request) {
         Optional<PromotionPlan> done =
-                acceptor.state()
-                        .plan()
-                        .filter(
-                                plan ->
-                                        plan.includes(context.self)
-                                                && plan.site().equals(request.site()))
-                        .filter(
-                                plan ->
-                                        plan.epoch() >= acceptor.nextEpoch()
-                                                || context.votersOutside(plan.site()).stream()
-                                                        .allMatch(plan.members()::isRemoved));
+                acceptor.state().plan().filter(plan -> hasPromoted(plan, request.site()));
         if (done.isPresent()) {
-            request.callback()
-                    .done(
-                            new PromotionRequest.Result(
-                                    done.get(),
-                                    new TreeMap<>(),
-                                    new TreeMap<>(),
-                                    new TreeSet<>(),
-                                    true));
+            var result =
+                    new PromotionRequest.Result(
+                            done.get(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), true);
+            request.callback().done(result);
             return;
         }
         Optional<String> why = whyNoPromotion(request.site());
@@ -368,19 +334,26 @@ public final class StandbyDriver {
         tickNanos = Long.MIN_VALUE;
     }
 
+    /**
+     * Whether a chosen plan has made a site primary, with this node, and still describes the
+     * voters.
+     */
+    private boolean hasPromoted(PromotionPlan plan, String name) {
+        if (!plan.includes(context.self) || !plan.site().equals(name)) return false;
+        return plan.epoch() >= acceptor.nextEpoch()
+                || context.votersOutside(name).stream().allMatch(plan.members()::isRemoved);
+    }
+
     private Optional<String> whyNoPromotion(String name) {
         if (acceptor.mode() == StandbyMessage.Mode.FENCED)
             return isolation().map(why -> context.self + " " + why);
         if (removal().isPresent()) return removal().map(why -> context.self + " " + why);
         SortedSet<NodeId> members = context.sites().members(name);
         if (members.isEmpty()) return context.whyNoSite(name);
-        if (!members.contains(context.self))
-            return Optional.of(
-                    context.self
-                            + " is not in site "
-                            + name
-                            + ": ask one of "
-                            + NodeId.join(members));
+        if (!members.contains(context.self)) {
+            String why = "%s is not in site %s: ask one of %s";
+            return Optional.of(why.formatted(context.self, name, NodeId.join(members)));
+        }
         if (isActive && context.votersOutside(name).isEmpty())
             return Optional.of("site " + name + " is the primary site already");
         return promotion

@@ -43,7 +43,12 @@ public record StandbyStatus(
     /**
      * @param mode the node's mode; empty if the node is down
      */
-    public record Node(NodeId id, Optional<StandbyMessage.Mode> mode) {}
+    public record Node(NodeId id, Optional<StandbyMessage.Mode> mode) {
+
+        boolean isActive() {
+            return mode.equals(Optional.of(StandbyMessage.Mode.ACTIVE));
+        }
+    }
 
     /**
      * @param millis the lag: every majority of the site has all older writes; empty if unknown
@@ -56,11 +61,7 @@ public record StandbyStatus(
     public double lagSecondsMax() {
         return sites.stream()
                 .flatMap(site -> site.lags.stream())
-                .mapToDouble(
-                        lag ->
-                                lag.millis
-                                        .map(millis -> millis / 1e3)
-                                        .orElse(Double.POSITIVE_INFINITY))
+                .mapToDouble(lag -> lag.millis.map(ms -> ms / 1e3).orElse(Double.POSITIVE_INFINITY))
                 .max()
                 .orElse(Double.NaN);
     }
@@ -73,13 +74,7 @@ public record StandbyStatus(
         if (timeoutNanos == 0 || sites.size() < 2) return Optional.empty();
         for (Site site : sites) {
             List<NodeId> active =
-                    site.members.stream()
-                            .filter(
-                                    node ->
-                                            node.mode.equals(
-                                                    Optional.of(StandbyMessage.Mode.ACTIVE)))
-                            .map(Node::id)
-                            .toList();
+                    site.members.stream().filter(Node::isActive).map(Node::id).toList();
             long left = active.stream().filter(id -> !stopped.contains(id)).count();
             if (left < active.size() && 2 * left <= site.members.size())
                 return Optional.of(

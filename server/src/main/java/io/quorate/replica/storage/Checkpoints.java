@@ -22,18 +22,13 @@ import java.util.TreeMap;
  */
 final class Checkpoints {
 
-    private record Checkpoint(
-            String directory, Manifest manifest, SnapshotContents contents, int references) {
-
-        Checkpoint withReferences(int count) {
-            return new Checkpoint(directory, manifest, contents, count);
-        }
-    }
+    private record Checkpoint(String directory, Manifest manifest, SnapshotContents contents) {}
 
     private final StateDisk disk;
     private final StoreFactory stores;
     private final StateKind kind;
     private final Map<Bytes, Checkpoint> taken = new TreeMap<>();
+    private final Map<Bytes, Integer> references = new TreeMap<>();
     private long lastNumber;
 
     Checkpoints(StateDisk disk, StoreFactory stores, StateKind kind) {
@@ -73,13 +68,9 @@ final class Checkpoints {
         }
         var manifest = new Manifest(state.applied(), state.revision(), files);
         Bytes id = manifest.id();
-        Checkpoint same = taken.get(id);
-        if (same != null) disk.deleteDirectory(name);
-        taken.put(
-                id,
-                same == null
-                        ? new Checkpoint(name, manifest, state.contents(), 1)
-                        : same.withReferences(same.references() + 1));
+        if (taken.containsKey(id)) disk.deleteDirectory(name);
+        else taken.put(id, new Checkpoint(name, manifest, state.contents()));
+        references.merge(id, 1, Integer::sum);
         return Optional.of(manifest);
     }
 
@@ -90,11 +81,8 @@ final class Checkpoints {
     private static List<SnapshotFile> files(Disk directory) throws IOException {
         List<Disk.Name> names = directory.list().stream().filter(Disk.Name::isFile).toList();
         if (names.size() > Manifest.FILES_MAX) {
-            throw new IOException(
-                    "the store has "
-                            + names.size()
-                            + " files, and a snapshot at most "
-                            + Manifest.FILES_MAX);
+            String what = "the store has %s files, and a snapshot at most %s";
+            throw new IOException(what.formatted(names.size(), Manifest.FILES_MAX));
         }
         List<SnapshotFile> files = new ArrayList<>();
         for (Disk.Name name : names) {
@@ -120,9 +108,9 @@ final class Checkpoints {
     }
 
     void release(Bytes snapshot) throws IOException {
-        Checkpoint checkpoint = taken.remove(snapshot);
-        if (checkpoint == null) return;
-        if (checkpoint.references() == 1) disk.deleteDirectory(checkpoint.directory());
-        else taken.put(snapshot, checkpoint.withReferences(checkpoint.references() - 1));
+        if (!taken.containsKey(snapshot) || references.merge(snapshot, -1, Integer::sum) > 0)
+            return;
+        references.remove(snapshot);
+        disk.deleteDirectory(taken.remove(snapshot).directory());
     }
 }

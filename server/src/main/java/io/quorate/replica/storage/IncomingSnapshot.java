@@ -145,10 +145,7 @@ final class IncomingSnapshot {
 
     /** Whether all files have arrived. */
     boolean isComplete() {
-        for (SnapshotFile file : manifest.files()) {
-            if (!present.contains(name(file))) return false;
-        }
-        return true;
+        return manifest.files().stream().allMatch(file -> present.contains(name(file)));
     }
 
     /**

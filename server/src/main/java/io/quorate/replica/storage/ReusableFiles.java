@@ -48,14 +48,14 @@ final class ReusableFiles {
                     found.isFile()
                             && stores.isImmutable(found.name())
                             && disk.hardLink(live, found.name(), directory, UNREAD);
-            if (isLinked && !recognise(UNREAD)) incoming.delete(UNREAD);
+            if (isLinked && !recognise()) incoming.delete(UNREAD);
         }
     }
 
     /** Renames a candidate file to its hash if the snapshot needs it. Returns whether it did. */
-    private boolean recognise(String name) throws IOException {
+    private boolean recognise() throws IOException {
         Optional<SnapshotFile> wanted;
-        try (DiskFile file = incoming.open(name)) {
+        try (DiskFile file = incoming.open(UNREAD)) {
             long bytes = file.size();
             if (missing.stream().noneMatch(candidate -> candidate.bytes() == bytes)) return false;
             Bytes hash = FileContent.hash(file);
@@ -64,7 +64,7 @@ final class ReusableFiles {
             if (wanted.isEmpty()) return false;
             file.sync();
         }
-        incoming.rename(name, IncomingSnapshot.name(wanted.get()));
+        incoming.rename(UNREAD, IncomingSnapshot.name(wanted.get()));
         missing.removeIf(candidate -> candidate.hash().equals(wanted.get().hash()));
         return true;
     }

@@ -48,7 +48,7 @@ public final class StateDirectories implements AutoCloseable {
         this.liveNumber = liveNumber;
         this.live = live;
         this.initialSnapshotIndex =
-                InstallMarker.read(disk.directory(StateNames.state(liveNumber)));
+                StateNames.installedIndex(disk.directory(StateNames.state(liveNumber)));
     }
 
     /**
@@ -57,11 +57,7 @@ public final class StateDirectories implements AutoCloseable {
      */
     public static StateDirectories open(StateDisk disk, StoreFactory stores, StateKind kind)
             throws IOException {
-        long highest = 0;
-        for (Disk.Name name : disk.root().list()) {
-            OptionalLong mark = StateNames.markNumber(name.name());
-            if (mark.isPresent()) highest = Math.max(highest, mark.getAsLong());
-        }
+        long highest = StateNames.liveNumber(disk.root());
         boolean isNew = highest == 0;
         long number = isNew ? 1 : highest;
         if (isNew) deleteUninitialized(disk, stores, StateNames.state(number));
@@ -217,16 +213,13 @@ public final class StateDirectories implements AutoCloseable {
         all.assemble(disk, stores, incomingName());
         Store store = stores.open(incomingName());
         finished = Optional.of(store);
-        Optional<String> why = whyCorrupt(store, all.manifest());
+        Optional<String> why =
+                stores.whyCorrupt(store).or(() -> kind.whyCorrupt(store, all.manifest()));
+        // The marker becomes durable when install() fsyncs the directory.
+        String marker = StateNames.installed(all.manifest().applied().index());
         if (why.isPresent()) drop();
-        else InstallMarker.write(disk.directory(incomingName()), all.manifest().applied().index());
+        else disk.directory(incomingName()).create(marker, 0).close();
         return why;
-    }
-
-    private Optional<String> whyCorrupt(Store store, Manifest manifest) {
-        Optional<String> corruption = stores.whyCorrupt(store);
-        if (corruption.isPresent()) return corruption;
-        return kind.whyCorrupt(store, manifest);
     }
 
     /** Durably makes the finished snapshot the live state. The old state is still open. */

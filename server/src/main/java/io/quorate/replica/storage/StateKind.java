@@ -34,21 +34,15 @@ public enum StateKind {
                     state.applied().equals(manifest.applied())
                             && state.revision() == manifest.revision();
             if (!matches) {
+                LogId last = state.applied();
                 return Optional.of(
-                        "it contains entries up to "
-                                + state.applied()
-                                + ", not "
-                                + manifest.applied());
+                        "it contains entries up to " + last + ", not " + manifest.applied());
             }
             try (DigestScan scan = state.view().scan()) {
                 while (scan.readMore(Long.MAX_VALUE)) {}
-                return scan.digest().equals(state.digest())
-                        ? Optional.empty()
-                        : Optional.of(
-                                "its rows have the digest "
-                                        + scan.digest()
-                                        + ", not "
-                                        + state.digest());
+                if (scan.digest().equals(state.digest())) return Optional.empty();
+                return Optional.of(
+                        "its rows have the digest " + scan.digest() + ", not " + state.digest());
             }
         }
     },
@@ -63,10 +57,8 @@ public enum StateKind {
         // Report at least index 1: an empty ring is backed up too, and a manifest needs an entry.
         @Override
         Summary summary(Store store) {
-            return new Summary(
-                    new LogId(1, Math.max(1, RingStore.applied(store).index())),
-                    0,
-                    SnapshotContents.NONE);
+            long index = Math.max(1, RingStore.applied(store).index());
+            return new Summary(new LogId(1, index), 0, SnapshotContents.NONE);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.quorate.replica.digest.ScrubReads;
 import io.quorate.replica.history.PurgePageRequest;
 import io.quorate.replica.journal.DiskFullException;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.SnapshotMessage;
 import io.quorate.replica.snapshot.SnapshotPort;
 import io.quorate.replica.snapshot.SnapshotResult;
 
@@ -41,6 +42,11 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         void run() throws IOException;
     }
 
+    /** Disk work that has a result. */
+    private interface Work<T> {
+        T run() throws IOException;
+    }
+
     /** Runs the tasks. */
     public interface TaskRunner {
 
@@ -70,26 +76,36 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         this.inputs = inputs;
     }
 
-    private void respond(SnapshotResult response) {
-        inputs.accept(new ReplicaInput.FromSnapshotStore(response));
+    private void post(Cost cost, Work<SnapshotResult> work) {
+        runner.post(cost, () -> inputs.accept(new ReplicaInput.FromSnapshotStore(work.run())));
     }
 
     /**
      * Queues a task for an incoming snapshot. If it fails, the snapshot is not installed, and the
      * state stays as it is.
      */
-    private void postIncoming(Bytes snapshot, Cost cost, Task task) {
-        runner.post(
+    private void postIncoming(Bytes snapshot, Cost cost, Work<SnapshotResult> work) {
+        post(
                 cost,
                 () -> {
                     try {
-                        task.run();
+                        return work.run();
                     } catch (DiskFullException full) {
-                        respond(new SnapshotResult.NoSpace(snapshot, full.toString()));
+                        return new SnapshotResult.NoSpace(snapshot, full.toString());
                     } catch (IOException refused) {
-                        respond(new SnapshotResult.Failed(snapshot, refused.toString()));
+                        return new SnapshotResult.Failed(snapshot, refused.toString());
                     }
                 });
+    }
+
+    /** Works on a snapshot of this node. A failure is reported, and gives an empty result. */
+    private <T> Optional<T> orEmpty(Work<Optional<T>> work) {
+        try {
+            return work.run();
+        } catch (IOException failed) {
+            runner.snapshotFailed(failed);
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -130,34 +146,16 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
 
     @Override
     public void take() {
-        runner.post(
-                Cost.FORCE,
-                () -> {
-                    Optional<Manifest> taken;
-                    try {
-                        taken = directories.takeSnapshot();
-                    } catch (IOException failed) {
-                        runner.snapshotFailed(failed);
-                        taken = Optional.empty();
-                    }
-                    respond(new SnapshotResult.Taken(taken));
-                });
+        post(Cost.FORCE, () -> new SnapshotResult.Taken(orEmpty(directories::takeSnapshot)));
     }
 
     @Override
-    public void read(long ticket, Bytes snapshot, int file, long offset, int length) {
-        runner.post(
-                Cost.BLOCK,
-                () -> {
-                    Optional<Bytes> content;
-                    try {
-                        content = directories.read(snapshot, file, offset, length);
-                    } catch (IOException failed) {
-                        runner.snapshotFailed(failed);
-                        content = Optional.empty();
-                    }
-                    respond(new SnapshotResult.Read(ticket, content));
-                });
+    public void read(long ticket, SnapshotMessage.ChunkRequest chunk) {
+        Work<Optional<Bytes>> read =
+                () ->
+                        directories.read(
+                                chunk.snapshot(), chunk.file(), chunk.offset(), chunk.length());
+        post(Cost.BLOCK, () -> new SnapshotResult.Read(ticket, orEmpty(read)));
     }
 
     @Override
@@ -169,38 +167,27 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
     public void begin(Manifest manifest) {
         Bytes id = manifest.id();
         postIncoming(
+                id, Cost.BLOCK, () -> new SnapshotResult.Begun(id, directories.begin(manifest)));
+    }
+
+    @Override
+    public void write(Bytes id, int file, long offset, Bytes content) {
+        postIncoming(
                 id,
                 Cost.BLOCK,
-                () -> respond(new SnapshotResult.Begun(id, directories.begin(manifest))));
-    }
-
-    @Override
-    public void write(Bytes snapshot, int file, long offset, Bytes content) {
-        postIncoming(
-                snapshot,
-                Cost.BLOCK,
-                () -> {
-                    long held = directories.write(snapshot, file, offset, content);
-                    respond(new SnapshotResult.Written(snapshot, file, held));
-                });
-    }
-
-    @Override
-    public void finish(Bytes snapshot) {
-        postIncoming(
-                snapshot,
-                Cost.FORCE,
-                () -> respond(new SnapshotResult.Finished(snapshot, directories.finish(snapshot))));
-    }
-
-    @Override
-    public void install(Bytes snapshot) {
-        runner.post(
-                Cost.FORCE,
                 () ->
-                        respond(
-                                new SnapshotResult.Installed(
-                                        snapshot, directories.install(snapshot))));
+                        new SnapshotResult.Written(
+                                id, file, directories.write(id, file, offset, content)));
+    }
+
+    @Override
+    public void finish(Bytes id) {
+        postIncoming(id, Cost.FORCE, () -> new SnapshotResult.Finished(id, directories.finish(id)));
+    }
+
+    @Override
+    public void install(Bytes id) {
+        post(Cost.FORCE, () -> new SnapshotResult.Installed(id, directories.install(id)));
     }
 
     @Override

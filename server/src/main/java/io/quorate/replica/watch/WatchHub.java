@@ -253,16 +253,15 @@ public final class WatchHub {
     /** Sets the time, at the beginning of every turn. */
     public void tick(long now, boolean hasLeader) {
         nowNanos = now;
-        if (hasLeader) leaderlessSinceNanos = Optional.empty();
-        else if (leaderlessSinceNanos.isEmpty()) loseLeader();
+        if (hasLeader) {
+            leaderlessSinceNanos = Optional.empty();
+        } else if (leaderlessSinceNanos.isEmpty()) {
+            leaderlessSinceNanos = Optional.of(now);
+            leaderlessCheckNanos = now + limits.leaderlessNanos();
+        }
         if (weight == 0) return;
         if (!hasLeader && now - leaderlessCheckNanos >= 0) endThoseThatNeedALeader();
         marks.due(nowNanos, this::progressDue);
-    }
-
-    private void loseLeader() {
-        leaderlessSinceNanos = Optional.of(nowNanos);
-        leaderlessCheckNanos = nowNanos + limits.leaderlessNanos();
     }
 
     private void endThoseThatNeedALeader() {
@@ -298,11 +297,8 @@ public final class WatchHub {
 
     /** Ends a limited number of watches, so as not to block the event loop. Returns how many. */
     private int endSome(WatchEnd why, Predicate<Watcher> ends) {
-        List<Watcher> some = new ArrayList<>();
-        for (Watcher watcher : watchers.values()) {
-            if (some.size() == limits.batchesPerTurn()) break;
-            if (ends.test(watcher)) some.add(watcher);
-        }
+        List<Watcher> some =
+                watchers.values().stream().filter(ends).limit(limits.batchesPerTurn()).toList();
         for (Watcher watcher : some) end(watcher, why);
         return some.size();
     }

@@ -14,7 +14,7 @@ class NoOpSnapshotPort implements SnapshotPort {
     public void take() {}
 
     @Override
-    public void read(long ticket, Bytes snapshot, int file, long offset, int length) {}
+    public void read(long ticket, SnapshotMessage.ChunkRequest chunk) {}
 
     @Override
     public void release(Bytes snapshot) {}

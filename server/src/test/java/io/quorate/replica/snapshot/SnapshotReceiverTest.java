@@ -104,7 +104,10 @@ final class SnapshotReceiverTest {
         Bytes id = manifest.id();
         offer(OLD, manifest);
         receiving.begun(nowNanos, new SnapshotResult.Begun(id, List.of(0L)));
-        receiving.receive(nowNanos, SnapshotMessage.Chunk.of(id, 0, 0, Bytes.wrap(new byte[10])));
+        receiving.receive(
+                nowNanos,
+                SnapshotMessage.Chunk.of(
+                        new SnapshotMessage.ChunkRequest(id, 0, 0, 10), Bytes.wrap(new byte[10])));
         sent.clear();
         receiving.written(nowNanos, new SnapshotResult.Written(id, 0, 0));
 

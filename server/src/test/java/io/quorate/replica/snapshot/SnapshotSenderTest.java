@@ -202,7 +202,7 @@ final class SnapshotSenderTest {
     private final class Reads extends NoOpSnapshotPort {
 
         @Override
-        public void read(long ticket, Bytes snapshot, int file, long offset, int length) {
+        public void read(long ticket, SnapshotMessage.ChunkRequest chunk) {
             tickets.add(ticket);
         }
 
