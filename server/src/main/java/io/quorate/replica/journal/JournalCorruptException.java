@@ -4,6 +4,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The journal is corrupt: it differs from what was written, and no power cut explains the
@@ -76,7 +77,7 @@ public final class JournalCorruptException extends Exception {
 
     private static JournalCorruptException because(String format, Object... facts) {
         return new JournalCorruptException(
-                "journal: " + format.formatted(facts) + ". " + WHAT_TO_DO);
+                "journal: " + String.format(Locale.ROOT, format, facts) + ". " + WHAT_TO_DO);
     }
 
     private static final String WHAT_TO_DO =

@@ -9,8 +9,6 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -139,7 +137,6 @@ final class JournalFormat {
     /** Bytes of an entry's body before its payload. */
     static final int ENTRY_BODY_BYTES = 16;
 
-    private static final Pattern SEGMENT_NAME = Pattern.compile("segment-([0-9]{16})\\.journal");
     private static final String TEMP_SUFFIX = ".tmp";
 
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
@@ -157,8 +154,8 @@ final class JournalFormat {
 
     /** Parses a segment's number from its file name; empty for any other file. */
     static Optional<Long> segmentNumber(String name) {
-        Matcher match = SEGMENT_NAME.matcher(name);
-        return match.matches() ? Optional.of(Long.parseLong(match.group(1))) : Optional.empty();
+        if (!name.matches("segment-[0-9]{16}[.]journal")) return Optional.empty();
+        return Optional.of(Long.parseLong(name.replaceAll("[^0-9]", "")));
     }
 
     /** The name of a segment while it is being prepared. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -214,7 +215,9 @@ final class JournalRecovery {
         String hole =
                 "journal file %s, offset %s: here is batch %s, and the batches after batch %s are"
                         + " damaged or missing";
-        holes.add(hole.formatted(segment.name, offset, reader.sequence(), sequence));
+        holes.add(
+                String.format(
+                        Locale.ROOT, hole, segment.name, offset, reader.sequence(), sequence));
     }
 
     private void take(Segment segment, int offset) throws JournalCorruptException {
@@ -276,7 +279,7 @@ final class JournalRecovery {
                 "batch %s is damaged or missing here, and what is left of batch %s stands"
                         + " behind it at %s";
         return JournalCorruptException.at(
-                last.name, last.end, what.formatted(sequence + 1, found, offset));
+                last.name, last.end, String.format(Locale.ROOT, what, sequence + 1, found, offset));
     }
 
     private void refuseClosed(Segment last, int offset)

@@ -1,5 +1,7 @@
 package io.quorate.replica.journal;
 
+import java.util.Locale;
+
 /** A later version of this program wrote the journal, in a format that this version cannot read. */
 public final class JournalVersionException extends Exception {
 
@@ -9,6 +11,6 @@ public final class JournalVersionException extends Exception {
                     + " has changed nothing. Start the release that wrote the file, or a later one";
 
     JournalVersionException(String file, int version, int known) {
-        super(MESSAGE.formatted(file, version, known));
+        super(String.format(Locale.ROOT, MESSAGE, file, version, known));
     }
 }

@@ -2,8 +2,6 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
 
-import java.util.regex.Pattern;
-
 /**
  * One file of a snapshot.
  *
@@ -16,14 +14,14 @@ public record SnapshotFile(String name, long bytes, Bytes hash) {
     /** The longest name, in characters. */
     static final int NAME_CHARACTERS_MAX = 128;
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*");
+    private static final String NAME_REGEX = "[A-Za-z0-9_-][A-Za-z0-9._-]*";
 
     /**
      * @throws IllegalArgumentException if it is no valid file of a snapshot. The name is used in a
      *     path, so it must not lead to another directory
      */
     public SnapshotFile {
-        if (name.length() > NAME_CHARACTERS_MAX || !NAME.matcher(name).matches())
+        if (name.length() > NAME_CHARACTERS_MAX || !name.matches(NAME_REGEX))
             throw new IllegalArgumentException("not a file's name: '" + name + "'");
         if (bytes < 0) throw new IllegalArgumentException("a file of " + bytes + " bytes");
         if (hash.size() != ContentHash.BYTES) {

@@ -6,6 +6,7 @@ import io.quorate.core.engine.GroupId;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -152,7 +153,7 @@ final class PromotionCoordinator {
         String why =
                 "a promotion needs %s and a majority of site %s, and these are down, corrupt,"
                         + " without disk space or still starting: %s";
-        return why.formatted(context.self, request.site(), NodeId.join(missing));
+        return String.format(Locale.ROOT, why, context.self, request.site(), NodeId.join(missing));
     }
 
     private SortedSet<NodeId> answering() {

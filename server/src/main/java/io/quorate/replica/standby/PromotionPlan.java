@@ -14,6 +14,7 @@ import io.quorate.replica.journal.JournalCorruptException;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 
 /**
@@ -76,7 +77,7 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         else if (committed == source.index + 1) return;
         else if (committed == source.index && found.hole().isEmpty())
             records = ForcedMembership.records(self, engine, found, members, committed + 1);
-        else throw new IOException(LOST.formatted(source.index, group.value()));
+        else throw new IOException(String.format(Locale.ROOT, LOST, source.index, group.value()));
         journal.write(List.of(new GroupAppend(group, records)));
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.core.engine.Members;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -95,7 +96,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         missing.removeIf(node -> members.contains(node) && mode(node).equals(active));
         if (!missing.isEmpty()) {
             String why = "site %s lacks members that are down, frozen or still joining: %s";
-            return Optional.of(why.formatted(site, NodeId.join(missing)));
+            return Optional.of(String.format(Locale.ROOT, why, site, NodeId.join(missing)));
         }
         if (members.isEmpty())
             return context.whyNoSite(site)
@@ -114,7 +115,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
                 String keyspace = StandbyStatus.keyspaceOf(context.host.directory(), group.id());
                 String time = lag.map(millis -> millis / 1_000 + " s").orElse("an unknown time");
                 String why = "%s lags in keyspace %s by %s: wait until it has caught up";
-                return Optional.of(why.formatted(node, keyspace, time));
+                return Optional.of(String.format(Locale.ROOT, why, node, keyspace, time));
             }
         }
         return Optional.empty();
@@ -129,7 +130,8 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
             String why =
                     "keyspace %s has %s copies, and site %s lacks members for them: add some, or"
                             + " alter the keyspace";
-            return Optional.of(why.formatted(location.keyspace().name(), copies, site));
+            return Optional.of(
+                    String.format(Locale.ROOT, why, location.keyspace().name(), copies, site));
         }
         return Optional.empty();
     }

@@ -6,6 +6,7 @@ import io.quorate.core.placement.Sites;
 import io.quorate.replica.api.Failure;
 
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -116,7 +117,7 @@ final class SiteMonitor {
             String why =
                     "has stopped, because no majority of site %s has answered it within the"
                             + " standby timeout";
-            return new Failure.Fenced(why.formatted(site));
+            return new Failure.Fenced(String.format(Locale.ROOT, why, site));
         }
     }
 

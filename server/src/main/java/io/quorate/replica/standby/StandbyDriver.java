@@ -17,6 +17,7 @@ import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.node.Mailboxes;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -124,7 +125,7 @@ public final class StandbyDriver {
     private Optional<String> isolation() {
         return switch (acceptor.mode()) {
             case ACTIVE -> Optional.empty();
-            case FROZEN -> Optional.of(FROZEN.formatted(context.config.site()));
+            case FROZEN -> Optional.of(String.format(Locale.ROOT, FROZEN, context.config.site()));
             case FENCED ->
                     Optional.of(
                             "is fenced, because "
@@ -352,7 +353,8 @@ public final class StandbyDriver {
         if (members.isEmpty()) return context.whyNoSite(name);
         if (!members.contains(context.self)) {
             String why = "%s is not in site %s: ask one of %s";
-            return Optional.of(why.formatted(context.self, name, NodeId.join(members)));
+            return Optional.of(
+                    String.format(Locale.ROOT, why, context.self, name, NodeId.join(members)));
         }
         if (isActive && context.votersOutside(name).isEmpty())
             return Optional.of("site " + name + " is the primary site already");

@@ -5,8 +5,6 @@ import io.quorate.replica.journal.Disk;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The names on a {@link StateDisk}: {@code state-N} is a state's directory, {@code state-N.live} an
@@ -18,9 +16,8 @@ import java.util.regex.Pattern;
  */
 final class StateNames {
 
-    private static final Pattern STATE = Pattern.compile("state-([0-9]{16})");
-    private static final Pattern MARK = Pattern.compile("state-([0-9]{16})\\.live");
-    private static final Pattern INSTALLED = Pattern.compile("installed-([0-9]{1,18})");
+    private static final String STATE_REGEX = "state-[0-9]{16}";
+    private static final String MARK_REGEX = STATE_REGEX + "[.]live";
     private static final String CHECKPOINT = "checkpoint-";
 
     private StateNames() {}
@@ -47,34 +44,33 @@ final class StateNames {
 
     /** Parses the number from a state directory's name; empty for any other name. */
     static OptionalLong stateNumber(String name) {
-        return number(STATE, name);
+        return number(STATE_REGEX, name);
     }
 
     /** Parses the number from a marker file's name; empty for any other name. */
     static OptionalLong markNumber(String name) {
-        return number(MARK, name);
+        return number(MARK_REGEX, name);
     }
 
     /** The index of the snapshot that a state was installed from; 0 if there was none. */
     static long installedIndex(Disk state) throws IOException {
-        return highest(INSTALLED, state);
+        return highest("installed-[0-9]{1,18}", state);
     }
 
     /** The number of the live state; 0 if no state is marked as live. */
     static long liveNumber(Disk root) throws IOException {
-        return highest(MARK, root);
+        return highest(MARK_REGEX, root);
     }
 
-    private static long highest(Pattern pattern, Disk directory) throws IOException {
+    private static long highest(String regex, Disk directory) throws IOException {
         long highest = 0;
         for (Disk.Name found : directory.list())
-            highest = Math.max(highest, number(pattern, found.name()).orElse(0));
+            highest = Math.max(highest, number(regex, found.name()).orElse(0));
         return highest;
     }
 
-    private static OptionalLong number(Pattern pattern, String name) {
-        Matcher match = pattern.matcher(name);
-        if (!match.matches()) return OptionalLong.empty();
-        return OptionalLong.of(Long.parseLong(match.group(1)));
+    private static OptionalLong number(String regex, String name) {
+        if (!name.matches(regex)) return OptionalLong.empty();
+        return OptionalLong.of(Long.parseLong(name.replaceAll("[^0-9]", "")));
     }
 }
