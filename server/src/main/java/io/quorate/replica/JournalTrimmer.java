@@ -8,6 +8,8 @@ import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.journal.SegmentBacklog;
 
+import java.util.ArrayDeque;
+
 /**
  * Log compaction: decides when to flush the state machine, and how much of the journal (write-ahead
  * log) to trim. An entry can be trimmed once it is durably applied here, and either no member needs
@@ -39,7 +41,7 @@ final class JournalTrimmer {
     private final ReplicaLimits limits;
     private final SnapshotReceivers receivers;
 
-    private final JournalTail tail;
+    private final Tail tail;
 
     private long appliedBytesSinceFlush;
     private boolean isFlushing;
@@ -63,7 +65,7 @@ final class JournalTrimmer {
         this.limits = limits;
         this.receivers = receivers;
 
-        this.tail = new JournalTail(limits.journalTailBytes());
+        this.tail = new Tail(limits.journalTailBytes());
     }
 
     void applied(Entry entry) {
@@ -134,11 +136,79 @@ final class JournalTrimmer {
 
     private void release() {
         long needed = hasSpace ? receivers.neededIndex() : Long.MAX_VALUE;
-        long behindTail = Math.min(tail.droppedIndex(), needed);
-        long unneeded = Math.max(releasedByEngine, Math.max(behindTail, tail.expiredIndex()));
+        long behindTail = Math.min(tail.droppedIndex, needed);
+        long unneeded = Math.max(releasedByEngine, Math.max(behindTail, tail.expiredIndex));
         long index = Math.min(durableApplied, unneeded);
         if (index <= releasedToJournal) return;
         releasedToJournal = index;
         journal.submit(new Request.Release(group, index));
+    }
+
+    /**
+     * Tracks the tail of the journal that is retained for lagging members: finds the index that
+     * lies a given number of bytes before the last applied entry. Counting starts with the process,
+     * so all older entries count as further back.
+     */
+    private static final class Tail {
+
+        /**
+         * How many (index, byte count) samples are taken over the length of the tail, the bytes
+         * kept for lagging members.
+         */
+        private static final int MARKS_PER_TAIL = 16;
+
+        /**
+         * For snapshot receivers, the journal retains this many times its normal tail (the bytes
+         * kept for lagging members), or the snapshot's size if larger.
+         */
+        private static final int TAILS_RETAINED = 8;
+
+        private record Mark(long index, long total) {}
+
+        private final long tailBytes;
+        private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+        private long total;
+        private long markedTotal;
+
+        /** The last index that lies before the tail; 0 if none is known. */
+        private long droppedIndex;
+
+        /** The last index that is too old to be retained even for snapshot receivers. */
+        private long expiredIndex;
+
+        Tail(long tailBytes) {
+            this.tailBytes = tailBytes;
+        }
+
+        /**
+         * @param snapshotBytes the size of the snapshot being sent, which extends the retention
+         */
+        void applied(Entry entry, long snapshotBytes) {
+            total += entry.bytes();
+            if (total - markedTotal < tailBytes / MARKS_PER_TAIL) return;
+            markedTotal = total;
+            marks.add(new Mark(entry.index(), total));
+            for (Mark mark : marks) {
+                if (total - mark.total() < tailBytes) break;
+                droppedIndex = Math.max(droppedIndex, mark.index());
+            }
+            while (total - marks.peek().total() >= retainedBytes(snapshotBytes)) {
+                expiredIndex = Math.max(expiredIndex, marks.poll().index());
+            }
+        }
+
+        /**
+         * Moves the start of the retained tail forward, counting the bytes that all groups have
+         * written to the shared journal after this group's entries.
+         */
+        void overtaken(SegmentBacklog backlog, long snapshotBytes) {
+            droppedIndex = Math.max(droppedIndex, backlog.indexBehind(tailBytes));
+            expiredIndex =
+                    Math.max(expiredIndex, backlog.indexBehind(retainedBytes(snapshotBytes)));
+        }
+
+        private long retainedBytes(long snapshotBytes) {
+            return Math.max(TAILS_RETAINED * tailBytes, snapshotBytes);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.ReplicaInput;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides when an unhealthy leader steps down: if its disk is full, its store is stalled or
@@ -40,9 +41,10 @@ final class LeaderHealth {
         RESIGN
     }
 
+    private final BooleanSupplier isStateIntact;
     private boolean hasSpace = true;
     private boolean isStalled;
-    private boolean isCorrupt;
+
     private boolean isDiskStalled;
     private boolean isStopping;
     private long fullSinceNanos;
@@ -52,6 +54,10 @@ final class LeaderHealth {
     private boolean hasTried;
     private long triedAtNanos;
     private long transferTerm = NO_TERM;
+
+    LeaderHealth(BooleanSupplier isStateIntact) {
+        this.isStateIntact = isStateIntact;
+    }
 
     /** Whether the journal has space for new entries. */
     boolean hasSpace() {
@@ -78,7 +84,7 @@ final class LeaderHealth {
     /** Why this node should not be given the leadership; empty if it may. */
     Optional<ReplicaHealth> problem(long nowNanos) {
         if (isStopping) return Optional.of(ReplicaHealth.STOPPING);
-        if (isCorrupt) return Optional.of(ReplicaHealth.CORRUPT);
+        if (!isStateIntact.getAsBoolean()) return Optional.of(ReplicaHealth.CORRUPT);
         if (!hasSpace) return Optional.of(ReplicaHealth.DISK_FULL);
         if (isDiskStalled) return Optional.of(ReplicaHealth.DISK_STALLED);
         if (isStoreStuck(nowNanos)) return Optional.of(ReplicaHealth.STORE_STALLED);
@@ -87,16 +93,6 @@ final class LeaderHealth {
 
     private boolean isStoreStuck(long nowNanos) {
         return isStalled && nowNanos - stalledSinceNanos >= STORE_STALL_TIMEOUT_NANOS;
-    }
-
-    /** The state is corrupt, so another node has to lead. */
-    void markCorrupt() {
-        isCorrupt = true;
-    }
-
-    /** Records that the state is no longer considered corrupt. */
-    void clearCorrupt() {
-        isCorrupt = false;
     }
 
     /** The store refused a batch. */
@@ -130,7 +126,7 @@ final class LeaderHealth {
     private boolean isUnhealthy(long nowNanos) {
         boolean isFull = !hasSpace && nowNanos - fullSinceNanos >= DISK_FULL_TIMEOUT_NANOS;
         boolean commitsNothing = nowNanos - committedAtNanos >= COMMIT_TIMEOUT_NANOS;
-        return isCorrupt || isFull || isStoreStuck(nowNanos) || commitsNothing;
+        return !isStateIntact.getAsBoolean() || isFull || isStoreStuck(nowNanos) || commitsNothing;
     }
 
     /** What the leader should do now. A transfer or resignation is returned once per attempt. */

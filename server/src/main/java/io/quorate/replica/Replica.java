@@ -76,7 +76,7 @@ public final class Replica implements GroupReplica {
     private final JournalTrimmer trimmer;
     private final HistoryPurger historyPurger;
     private final SnapshotCoordinator snapshots;
-    private final LeaderHealth leaderHealth = new LeaderHealth();
+    private final LeaderHealth leaderHealth;
     private final HealthReports health;
     private final DivergenceResolver divergence;
     private final CorruptionChecker corruptionChecker;
@@ -140,6 +140,7 @@ public final class Replica implements GroupReplica {
                         quotas.scrubs(),
                         quotas.scans(),
                         new CorruptionActions());
+        this.leaderHealth = new LeaderHealth(corruptionChecker::isHealthy);
         this.admission =
                 new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker, state);
         this.health =
@@ -383,7 +384,9 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.Accepted _ -> {
                 if (engineView.round() == 0) step(new Input.GroupCreated());
             }
-            case ReplicaInput.Change change -> change(change);
+            case ReplicaInput.Change change ->
+                    admission.admit(
+                            change, target -> step(changes.reconfigure(target, change.callback())));
             case ReplicaInput.Transfer transfer -> transfer(transfer);
             case ReplicaInput.FromSnapshotStore stored ->
                     snapshots.handle(nowNanos, stored.callback());
@@ -424,14 +427,6 @@ public final class Replica implements GroupReplica {
     private void sendToLeader(ReadBarrier barrier) {
         if (engineView.leads()) writes.enqueue(nowNanos, barrier);
         else engineView.leader().ifPresent(leader -> ports.outbox().send(group, leader, barrier));
-    }
-
-    /**
-     * Validates and starts a membership change in one step, since it depends on the current
-     * members.
-     */
-    private void change(ReplicaInput.Change change) {
-        admission.admit(change, target -> step(changes.reconfigure(target, change.callback())));
     }
 
     private void transfer(ReplicaInput.Transfer transfer) {
@@ -625,7 +620,7 @@ public final class Replica implements GroupReplica {
             leaderHealth.applied();
             state.switchStore(store);
             corruptionChecker.installed();
-            resumeServing();
+            ports.watches().cleared();
             reads.retryLocked();
             ports.watches().installed();
             historyPurger.installed();
@@ -711,7 +706,7 @@ public final class Replica implements GroupReplica {
         /** Stops serving the state until it is replaced or found intact. */
         @Override
         public void quarantined() {
-            leaderHealth.markCorrupt();
+
             reads.refuseAll(new Failure.StateCorrupt());
             ports.watches().quarantined();
             snapshots.stopSending();
@@ -720,18 +715,13 @@ public final class Replica implements GroupReplica {
 
         @Override
         public void cleared() {
-            resumeServing();
+            ports.watches().cleared();
         }
 
         @Override
         public void event(DigestEvent event) {
             ports.observer().digest(event);
         }
-    }
-
-    private void resumeServing() {
-        leaderHealth.clearCorrupt();
-        ports.watches().cleared();
     }
 
     private void abandon(Failure failure) {

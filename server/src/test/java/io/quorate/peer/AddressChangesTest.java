@@ -7,11 +7,10 @@ import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange.Readdress;
-import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaStatus;
-import io.quorate.replica.history.HistoryStatus;
 
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +54,7 @@ final class AddressChangesTest {
                             new TreeMap<>(),
                             Members.NONE,
                             membersIndex);
-            return new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE);
+            return new ReplicaStatus(engine, 0, 0, 0, Idle.HISTORY, Idle.IN_FLIGHT);
         }
     }
 

@@ -13,11 +13,10 @@ import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange.Readdress;
 import io.quorate.peer.codec.PeerCodecs;
-import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaStatus;
-import io.quorate.replica.history.HistoryStatus;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.replica.node.SingleGroupMailboxes;
@@ -114,7 +113,7 @@ final class PeerDiscoveryTest {
             var engine =
                     EngineValues.status(
                             role, 1, Optional.of(N1), 0, 0, new TreeMap<>(), Members.NONE);
-            return new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE);
+            return new ReplicaStatus(engine, 0, 0, 0, Idle.HISTORY, Idle.IN_FLIGHT);
         }
 
         void stop() throws InterruptedException {

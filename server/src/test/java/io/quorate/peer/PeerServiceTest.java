@@ -1,7 +1,5 @@
 package io.quorate.peer;
 
-import static io.quorate.replica.api.InFlightStats.NONE;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,10 +16,10 @@ import io.quorate.peer.codec.PeerCodecs;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.PeerWelcome;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaStatus;
-import io.quorate.replica.history.HistoryStatus;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.replica.node.SingleGroupMailboxes;
@@ -83,7 +81,7 @@ final class PeerServiceTest {
                 new EmbeddedChannel().eventLoop(),
                 TlsDialler.PLAIN,
                 TestNodeInfo.of(7, self, incarnation, "h:1", "", "", "raft", ""),
-                new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NONE)),
+                new Known(new ReplicaStatus(status, 0, 0, 0, Idle.HISTORY, Idle.IN_FLIGHT)),
                 () -> ClusterVersion.NEWEST,
                 PeerCodecs.ALL,
                 (_, _) -> Optional.empty(),

@@ -40,7 +40,6 @@ import io.quorate.replica.storage.StoreFactory;
 import io.quorate.replica.watch.ManualWatchPorts;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
-import io.quorate.replica.watch.WatchShares;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +121,7 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
                             state,
                             new ManualWatchPorts(),
                             WatchLimits.defaults(),
-                            WatchShares.of(WatchLimits.defaults()));
+                            Idle.watchShares(WatchLimits.defaults()));
             var ports = new ReplicaPorts(this, outbox, work, work, this, watches);
             Engine engine = engines.apply(recovered);
             replica = new Replica(id, group, engine, state, ports, limits, quotas);

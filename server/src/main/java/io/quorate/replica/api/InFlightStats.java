@@ -25,9 +25,4 @@ public record InFlightStats(
         int watchesBehind,
         List<SnapshotProgress> sending,
         Optional<SnapshotProgress> receiving,
-        long scrubBytes) {
-
-    /** No work in flight. */
-    public static final InFlightStats NONE =
-            new InFlightStats(0, 0, 0, 0, 0, List.of(), Optional.empty(), 0);
-}
+        long scrubBytes) {}

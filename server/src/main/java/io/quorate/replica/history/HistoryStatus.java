@@ -8,8 +8,4 @@ package io.quorate.replica.history;
  *     compacted}
  * @param rows how many changes were removed since the process started
  */
-public record HistoryStatus(long compacted, long removed, long rows) {
-
-    /** Nothing was ever compacted. */
-    public static final HistoryStatus WHOLE = new HistoryStatus(0, 0, 0);
-}
+public record HistoryStatus(long compacted, long removed, long rows) {}

@@ -3,6 +3,9 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
+import io.quorate.replica.standby.StandbyMessage.Accept;
+import io.quorate.replica.standby.StandbyMessage.Freeze;
+import io.quorate.replica.standby.StandbyMessage.Inspect;
 
 import java.util.Comparator;
 import java.util.List;
@@ -36,13 +39,6 @@ final class PromotionCoordinator {
 
     private static final String RIVAL = "another promotion is under way, which ";
 
-    private enum Step {
-        INSPECT,
-        FREEZE,
-        ACCEPT,
-        ENDED
-    }
-
     private final StandbyContext context;
     private final PromotionAcceptor acceptor;
     private final PromotionRequest request;
@@ -53,8 +49,10 @@ final class PromotionCoordinator {
     /** The responses that count for the current step. */
     private final SortedMap<NodeId, StandbyMessage.Reply> replies = new TreeMap<>();
 
-    private Step step = Step.INSPECT;
+    /** The request of the current step: inspect, freeze or accept. */
     private StandbyMessage.Request current;
+
+    private boolean hasEnded;
     private long beganNanos;
     private long askAllNanos = Long.MIN_VALUE;
     private OptionalLong quorumNanos = OptionalLong.empty();
@@ -72,12 +70,12 @@ final class PromotionCoordinator {
         this.chosen = chosen;
         epoch = acceptor.nextEpoch();
         asked = context.sites().members(request.site());
-        current = new StandbyMessage.Inspect(epoch);
+        current = new Inspect(epoch);
         beganNanos = context.host.nowNanos();
     }
 
     boolean hasEnded() {
-        return step == Step.ENDED;
+        return hasEnded;
     }
 
     /**
@@ -89,32 +87,31 @@ final class PromotionCoordinator {
         boolean asksAll = nowNanos >= askAllNanos;
         if (asksAll) askAllNanos = nowNanos + context.config.periodNanos();
         for (NodeId node : List.copyOf(asked)) {
-            if (hasEnded()) return;
+            if (hasEnded) return;
             if (node.equals(context.self))
                 acceptor.respond(nowNanos, current).ifPresent(reply -> receive(node, reply));
             else if (asksAll || !replies.containsKey(node)) context.send(node, current);
         }
-        if (!hasEnded()) advance(nowNanos);
+        if (!hasEnded) advance(nowNanos);
     }
 
     void receive(NodeId from, StandbyMessage.Reply reply) {
-        if (hasEnded() || reply.epoch() != epoch || !asked.contains(from)) return;
+        if (hasEnded || reply.epoch() != epoch || !asked.contains(from)) return;
         PromotionState its = reply.state();
         if (ballot.filter(its::forbids).isPresent()) {
             fail(RIVAL + its.promised().orElseThrow().coordinator() + " leads");
             return;
         }
         boolean counts =
-                switch (step) {
-                    case INSPECT -> true;
-                    case FREEZE -> reply.isFinal() && its.promised().equals(ballot);
-                    case ACCEPT ->
+                switch (current) {
+                    case Inspect _ -> true;
+                    case Freeze _ -> reply.isFinal() && its.promised().equals(ballot);
+                    case Accept _ ->
                             reply.isFinal()
                                     && its.vote().map(PromotionState.Vote::ballot).equals(ballot);
-                    case ENDED -> false;
                 };
         if (counts) replies.put(from, reply);
-        if (step == Step.INSPECT) asked.addAll(reports().electorate());
+        if (current instanceof Inspect) asked.addAll(reports().electorate());
     }
 
     private Reports reports() {
@@ -125,7 +122,7 @@ final class PromotionCoordinator {
 
     private void advance(long nowNanos) {
         long periodNanos = context.config.periodNanos();
-        long waitNanos = step == Step.FREEZE ? context.sites().timeoutNanos() : 0;
+        long waitNanos = current instanceof Freeze ? context.sites().timeoutNanos() : 0;
         // This node must be in the quorum: its own promise keeps it from reusing a ballot.
         if (!replies.containsKey(context.self) || !reports().isQuorum()) {
             if (nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos)
@@ -135,15 +132,14 @@ final class PromotionCoordinator {
         if (quorumNanos.isEmpty()) quorumNanos = OptionalLong.of(nowNanos);
         boolean isLate = nowNanos - quorumNanos.getAsLong() > GRACE_PERIODS * periodNanos;
         boolean haveAll = replies.keySet().containsAll(asked);
-        switch (step) {
-            case INSPECT -> {
+        switch (current) {
+            case Inspect _ -> {
                 if (isLate || (haveAll && answering().isEmpty())) inspected(nowNanos);
             }
-            case FREEZE -> {
+            case Freeze _ -> {
                 if (isLate || haveAll) propose(nowNanos);
             }
-            case ACCEPT -> finish();
-            case ENDED -> {}
+            case Accept _ -> finish();
         }
     }
 
@@ -183,12 +179,12 @@ final class PromotionCoordinator {
         } else if (binding().isEmpty() && !answering().isEmpty()) {
             fail(whyPrimaryAnswers());
         } else if (request.isDryRun()) {
-            step = Step.ENDED;
+            hasEnded = true;
             request.callback().done(outcome());
         } else if (isAllowed(outcome())) {
             long round = promises().mapToLong(PromotionState.Ballot::round).max().orElse(0);
             ballot = Optional.of(new PromotionState.Ballot(round + 1, context.self));
-            begin(nowNanos, Step.FREEZE, new StandbyMessage.Freeze(epoch, ballot.get()));
+            begin(nowNanos, new Freeze(epoch, ballot.get()));
         }
     }
 
@@ -239,14 +235,14 @@ final class PromotionCoordinator {
         if (!isAllowed(outcome)) return;
         result = Optional.of(outcome);
         var vote = new PromotionState.Vote(ballot.orElseThrow(), outcome.plan());
-        begin(nowNanos, Step.ACCEPT, new StandbyMessage.Accept(vote));
+        begin(nowNanos, new Accept(vote));
     }
 
     /** Starts the next step, with only the nodes that responded in the last one. */
-    private void begin(long nowNanos, Step next, StandbyMessage.Request message) {
+    private void begin(long nowNanos, StandbyMessage.Request message) {
         asked.retainAll(replies.keySet());
         replies.clear();
-        step = next;
+
         current = message;
         beganNanos = nowNanos;
         quorumNanos = OptionalLong.empty();
@@ -254,15 +250,15 @@ final class PromotionCoordinator {
     }
 
     private void finish() {
-        step = Step.ENDED;
+        hasEnded = true;
         chosen.accept(result.orElseThrow().plan());
         request.callback().done(result.orElseThrow());
     }
 
     /** Fails the promotion request, unless it has already ended. */
     void fail(String why) {
-        if (hasEnded()) return;
-        step = Step.ENDED;
+        if (hasEnded) return;
+        hasEnded = true;
         request.callback().failed(why, ballot.isPresent());
     }
 }

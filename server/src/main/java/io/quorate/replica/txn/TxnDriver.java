@@ -67,7 +67,7 @@ public final class TxnDriver {
 
         void post(GroupId group, ReplicaInput input);
 
-        /** See {@link GroupReplica#isStateTrusted}. */
+        /** Whether a group's state on this node is neither corrupt nor diverged. */
         boolean isStateTrusted(GroupId group);
 
         boolean hasEnded(GroupId group);

@@ -10,8 +10,6 @@ import java.util.List;
  */
 public record TxnStats(List<TxnStatus> open, long committed, long aborted) {
 
-    public static final TxnStats NONE = new TxnStats(List.of(), 0, 0);
-
     /** The age of the oldest open transaction; 0 if there is none. */
     public long oldestNanos() {
         return open.stream().mapToLong(TxnStatus::ageNanos).max().orElse(0);

@@ -10,12 +10,6 @@ import io.quorate.core.BudgetShare;
  */
 public record WatchShares(BudgetShare watches, BudgetShare recent) {
 
-    /** Creates a node's watch budgets, with the shares of its first group. */
-    public static WatchShares of(WatchLimits limits) {
-        return new WatchShares(
-                BudgetShare.of(limits.watchesMax()), BudgetShare.of(limits.recentBytes()));
-    }
-
     /** Returns shares of the same budgets for another group of this node. */
     public WatchShares another() {
         return new WatchShares(watches.newShare(), recent.newShare());

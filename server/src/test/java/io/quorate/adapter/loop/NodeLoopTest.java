@@ -27,6 +27,7 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.Idle;
 import io.quorate.replica.NodeQuotas;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaLimits;
@@ -47,7 +48,6 @@ import io.quorate.replica.storage.StateWorker;
 import io.quorate.replica.watch.ManualWatchPorts;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
-import io.quorate.replica.watch.WatchShares;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -189,7 +189,7 @@ class NodeLoopTest {
                         state,
                         new ManualWatchPorts(),
                         WatchLimits.defaults(),
-                        WatchShares.of(WatchLimits.defaults()));
+                        Idle.watchShares(WatchLimits.defaults()));
         return new Replica(
                 new NodeId("n1"),
                 GroupId.FIRST,

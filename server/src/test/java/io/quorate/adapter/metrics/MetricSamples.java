@@ -2,8 +2,8 @@ package io.quorate.adapter.metrics;
 
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.Idle;
 import io.quorate.replica.standby.StandbyStatus;
-import io.quorate.replica.txn.TxnStats;
 
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class MetricSamples {
                         groups,
                         rings,
                         new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
-                        TxnStats.NONE,
+                        Idle.TXNS,
                         StandbyStatus.NONE);
         return new NodeSample(
                 groups.getFirst().replica(),

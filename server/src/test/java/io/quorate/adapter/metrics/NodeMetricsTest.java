@@ -9,6 +9,7 @@ import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.InFlightStats;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.history.HistoryStatus;
@@ -284,7 +285,7 @@ class NodeMetricsTest {
         var engine =
                 EngineValues.status(
                         Role.FOLLOWER, 3, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
-        var replica = new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE);
+        var replica = new ReplicaStatus(engine, 0, 0, 0, Idle.HISTORY, Idle.IN_FLIGHT);
         return reading(replica);
     }
 

@@ -17,9 +17,9 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.OpenSlots;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.StoreStats;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.InFlightStats;
 import io.quorate.replica.api.ReplicaStatus;
-import io.quorate.replica.history.HistoryStatus;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +78,7 @@ final class NodeStatsTest {
                         0,
                         new OpenSlots(5, 1));
         var underway = new InFlightStats(0, 0, 3, 2, 0, List.of(), Optional.empty(), 0);
-        var replica = new ReplicaStatus(engine, 9_000, 1, 0, HistoryStatus.WHOLE, underway);
+        var replica = new ReplicaStatus(engine, 9_000, 1, 0, Idle.HISTORY, underway);
         return new GroupSample(
                 new GroupId(number), "k" + number, replica, number, new DigestMetrics(metrics));
     }

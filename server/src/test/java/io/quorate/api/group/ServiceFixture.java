@@ -14,12 +14,12 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 import io.quorate.replica.watch.WatchPageTask;
 import io.quorate.replica.watch.WatchPorts;
-import io.quorate.replica.watch.WatchShares;
 import io.quorate.replica.watch.WatchSignal;
 
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,7 @@ public final class ServiceFixture {
                     state,
                     new Ports(),
                     WatchLimits.defaults(),
-                    WatchShares.of(WatchLimits.defaults()));
+                    Idle.watchShares(WatchLimits.defaults()));
     public final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     public final ResponseHeaders headers =
             new ResponseHeaders(TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""));

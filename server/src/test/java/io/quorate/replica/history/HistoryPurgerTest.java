@@ -11,6 +11,7 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.replica.Idle;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,7 @@ class HistoryPurgerTest {
         puts(100);
         removal.tick(now);
         assertEquals(0, asked.size());
-        assertEquals(HistoryStatus.WHOLE, removal.status());
+        assertEquals(Idle.HISTORY, removal.status());
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.replica.Idle;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -13,7 +15,7 @@ class WatchSharesTest {
     private static final WatchLimits LIMITS =
             new WatchLimits(2, 10_000, 1_000, 100, 64, 100_000, 1, 1);
 
-    private final WatchShares shares = WatchShares.of(LIMITS);
+    private final WatchShares shares = Idle.watchShares(LIMITS);
     private final WatchedMachine one = new WatchedMachine(LIMITS, shares);
     private final WatchedMachine other = new WatchedMachine(LIMITS, shares.another());
 

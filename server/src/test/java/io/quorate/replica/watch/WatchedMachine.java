@@ -20,6 +20,7 @@ import io.quorate.core.state.mvcc.PurgeRange;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.replica.Idle;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ final class WatchedMachine {
     private final List<Entry> log = new ArrayList<>();
 
     WatchedMachine(WatchLimits limits) {
-        this(limits, WatchShares.of(limits));
+        this(limits, Idle.watchShares(limits));
     }
 
     WatchedMachine(WatchLimits limits, WatchShares shares) {

@@ -20,9 +20,8 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.TargetMembership;
-import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.Idle;
 import io.quorate.replica.api.ReplicaStatus;
-import io.quorate.replica.history.HistoryStatus;
 import io.quorate.simulation.client.Operation;
 import io.quorate.simulation.model.CommittedHistory;
 import io.quorate.simulation.model.ModelWriteListener;
@@ -145,8 +144,7 @@ final class InvariantsTest {
 
     private void turned(EngineStatus status, long applied) {
         invariants.onTurnEnded(
-                0,
-                new ReplicaStatus(status, applied, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE));
+                0, new ReplicaStatus(status, applied, 0, 0, Idle.HISTORY, Idle.IN_FLIGHT));
     }
 
     /** n1 is elected, and its first entry is durable. */

@@ -17,6 +17,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.state.table.InitialState;
+import io.quorate.replica.Idle;
 import io.quorate.replica.NodeQuotas;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.dynamo.RingStore;
@@ -32,7 +33,6 @@ import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
 import io.quorate.replica.txn.TxnDriver;
-import io.quorate.replica.watch.WatchShares;
 import io.quorate.simulation.SwarmConfig;
 import io.quorate.simulation.check.PromotionCheck;
 import io.quorate.simulation.world.SimulatedGroups;
@@ -99,7 +99,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         return new GroupBudgets(
                 new LatestCache(swarm.cacheBytes()),
                 log,
-                WatchShares.of(swarm.watches()),
+                Idle.watchShares(swarm.watches()),
                 NodeQuotas.of(swarm.limits(), Integer.MAX_VALUE));
     }
 
