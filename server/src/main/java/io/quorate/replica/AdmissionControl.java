@@ -79,9 +79,7 @@ final class AdmissionControl {
                 : Optional.of(new Failure.StateCorrupt());
     }
 
-    /**
-     * Why the leader must refuse writes: it is fenced or corrupt, or the replicas have diverged.
-     */
+    /** Why the leader must refuse writes: it is fenced or corrupt, or replicas have diverged. */
     Optional<Failure> whyNotWrite() {
         if (fence.isPresent()) return fence;
         if (engineView.leads() && corruptionChecker.isHealthy() && corruptionChecker.isDiverged()) {
@@ -90,7 +88,7 @@ final class AdmissionControl {
         return whyNotLead();
     }
 
-    /** Why this node's own state keeps it from leading. */
+    /** Refuses requests at a leader whose own state is corrupt; empty for any other node. */
     private Optional<Failure> whyNotLead() {
         boolean mayLead = corruptionChecker.isHealthy() || !engineView.leads();
         return mayLead ? Optional.empty() : Optional.of(new Failure.StateCorrupt());

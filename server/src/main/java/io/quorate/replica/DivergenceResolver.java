@@ -51,10 +51,10 @@ final class DivergenceResolver implements Timed {
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index at which the operator chose to keep the state of this node, then the leader.
-     * The entry that records this may need the ack of a member that itself waits for this node's
-     * snapshot. So this node may send snapshots until the commit index advances; after that the log
-     * decides.
+     * The commit index at which the operator chose to keep this leader's state. The log entry that
+     * records the choice may need the ack of a member that is itself waiting for this node's
+     * snapshot. So this node may send snapshots until the commit index advances. After that, only a
+     * choice in the log counts.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 

@@ -25,7 +25,7 @@ final class FullDiskPolicy {
     /** The free space that a compaction needs: enough for a few rows and a flush. */
     private static final long COMPACTION_BYTES_MIN = 1 << 20;
 
-    /** The most deletes in flight. Each may use 2 MiB that shows only once it is applied. */
+    /** The most deletes in flight on a full disk. Each may use 2 MiB once it is applied. */
     static final int DELETES_IN_FLIGHT_MAX = 8;
 
     /** The overhead of a history row, in addition to its key and value. */
@@ -130,8 +130,8 @@ final class FullDiskPolicy {
     }
 
     /**
-     * Whether a command is a transaction. One alone may copy as much into the history as the most
-     * deletes allowed in flight.
+     * Whether a command is a transaction. A full disk admits only one at a time, because it may
+     * copy as much into the history as {@link #DELETES_IN_FLIGHT_MAX} deletes.
      */
     private static boolean isTxn(Command command) {
         return switch (command.withoutUser()) {

@@ -83,16 +83,13 @@ final class HealthReports implements Timed {
         return own;
     }
 
-    /** A member's health, as far as this node knows. */
     ReplicaHealth of(NodeId member) {
         if (member.equals(self)) return own;
         Received last = reported.get(member);
         return last == null ? ReplicaHealth.FIT : last.health();
     }
 
-    /**
-     * Whether a peer reports that the replicas have diverged, which a lagging member cannot see.
-     */
+    /** Whether a peer reports diverged replicas. A lagging member cannot see that by itself. */
     boolean isDivergenceReported() {
         return reported.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
     }

@@ -25,13 +25,10 @@ final class JournalTrimmer {
     /** The members that are receiving a snapshot, or are catching up after one. */
     interface SnapshotReceivers {
 
-        /**
-         * The index after which snapshot receivers need all entries; Long.MAX_VALUE if there are
-         * none.
-         */
+        /** Snapshot receivers need all entries after this index; Long.MAX_VALUE if none do. */
         long neededIndex();
 
-        /** The size of the snapshot. */
+        /** The size in bytes of the last snapshot that this node took. */
         long snapshotBytes();
     }
 
@@ -109,7 +106,7 @@ final class JournalTrimmer {
         release();
     }
 
-    /** The disk has run out of space for the log, or has free space again. */
+    /** Records that the disk has run out of space for the log, or has free space again. */
     void spaceChanged(boolean isAvailable) {
         hasSpace = isAvailable;
         if (isAvailable) return;

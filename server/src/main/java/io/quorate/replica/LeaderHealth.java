@@ -28,13 +28,13 @@ final class LeaderHealth {
     /** How long a leader waits after it has tried to give up its leadership. */
     static final long RETRY_NANOS = 5_000_000_000L;
 
-    /** How long a leadership transfer may take. */
+    /** How long an unhealthy leader waits for its leadership transfer before it resigns. */
     static final long TRANSFER_TIMEOUT_NANOS = 2_000_000_000L;
 
     /** Marks that no leadership transfer was started in this term. Real terms start at 1. */
     private static final long NO_TERM = 0;
 
-    /** What an unhealthy leader should do. */
+    /** What a leader does next: keep leading, transfer leadership, or just step down. */
     enum Step {
         LEAD_ON,
         HAND_OVER,
@@ -95,7 +95,7 @@ final class LeaderHealth {
         return isStalled && nowNanos - stalledSinceNanos >= STORE_STALL_TIMEOUT_NANOS;
     }
 
-    /** The store refused a batch. */
+    /** Records that the store refused a batch (a write stall). */
     void stalled(long nowNanos) {
         if (!isStalled) stalledSinceNanos = nowNanos;
         isStalled = true;
@@ -122,7 +122,6 @@ final class LeaderHealth {
         commitIndex = committed;
     }
 
-    /** Whether this node should not lead. */
     private boolean isUnhealthy(long nowNanos) {
         boolean isFull = !hasSpace && nowNanos - fullSinceNanos >= DISK_FULL_TIMEOUT_NANOS;
         boolean commitsNothing = nowNanos - committedAtNanos >= COMMIT_TIMEOUT_NANOS;

@@ -26,9 +26,7 @@ public record NodeQuotas(
      */
     private static final int TRANSFERS_MAX = 2;
 
-    /**
-     * The most concurrent scrubs. Each pins a store view and a row, and more would only be slower.
-     */
+    /** The most concurrent scrubs. Each pins a store view and a row, and more are no faster. */
     private static final int SCANS_MAX = 4;
 
     /** Creates a node's quotas; {@code leasesMax} limits all groups' leases and clients. */

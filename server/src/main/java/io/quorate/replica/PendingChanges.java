@@ -62,7 +62,6 @@ final class PendingChanges {
         fail(memberships, failure);
     }
 
-    /** Fails all waiting callers. */
     void abandonAll(Failure failure) {
         fail(memberships, failure);
         fail(transfers, failure);

@@ -43,9 +43,7 @@ final class ProposalQueue implements Timed {
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
-    /**
-     * Extra leases and clients allowed beyond the node's limit, reserved for users who hold few.
-     */
+    /** Leases and clients allowed beyond the node's limit, reserved for users who hold few. */
     private static final int RESERVE_FOR_OTHERS = 256;
 
     private final EngineView engineView;
@@ -112,9 +110,7 @@ final class ProposalQueue implements Timed {
         enqueue(internal(command, onDone));
     }
 
-    /**
-     * Wraps one of the replica's own commands as a write, which does not count as a client request.
-     */
+    /** Wraps one of the replica's own commands as a write that counts as no client request. */
     private ReplicaInput.Write internal(Bytes command, Runnable onDone) {
         internal++;
         Runnable ended =
@@ -125,10 +121,7 @@ final class ProposalQueue implements Timed {
         return new ReplicaInput.Write(command, WriteCallback.always(ended));
     }
 
-    /**
-     * This node has stopped leading. Callers continue to wait for some time for the writes that it
-     * has accepted.
-     */
+    /** Starts the timeout of the writes in the log, because this node has stopped leading. */
     void leadershipEnded(long nowNanos) {
         pending.leadershipEnded(nowNanos);
     }

@@ -213,9 +213,7 @@ public final class Replica implements GroupReplica {
         return timedOutTerm;
     }
 
-    /**
-     * Excludes a process pause from the log time, because no client could renew a lease during it.
-     */
+    /** Keeps a process pause out of the lease clock: no client could renew a lease meanwhile. */
     @Override
     public void wasPaused() {
         logTime.skipPause();
@@ -237,10 +235,7 @@ public final class Replica implements GroupReplica {
         return health.own();
     }
 
-    /**
-     * Whether this node or a peer has found that the replicas diverged. Call only on the event
-     * loop.
-     */
+    /** Whether this node or a peer found that replicas diverged. Call only on the event loop. */
     public boolean isDiverged() {
         return corruptionChecker.isDiverged() || health.isDivergenceReported();
     }
@@ -332,7 +327,7 @@ public final class Replica implements GroupReplica {
         ports.outbox().flush();
     }
 
-    /** Connects this node to the current members. */
+    /** Tells the outbox the current members, if they have changed. */
     private void connect() {
         Members now = engineView.members();
         if (now.equals(connected)) return;
@@ -529,9 +524,7 @@ public final class Replica implements GroupReplica {
         ports.outbox().send(group, deferred.to(), deferred.message());
     }
 
-    /**
-     * Applies committed entries up to the limit of one turn, so that heartbeats are not delayed.
-     */
+    /** Applies committed entries, but only so many per turn that heartbeats are not delayed. */
     private void apply() {
         while (mayApply() && applier.isDue(nowNanos)) {
             long epoch = state.epoch();

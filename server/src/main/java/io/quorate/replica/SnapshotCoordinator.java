@@ -110,9 +110,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         if (withheld.add(to)) owner.event(new SnapshotEvent.NotSent(to, DIVERGED));
     }
 
-    /**
-     * Ends the transfers that must not go on, because the states are now known to have diverged.
-     */
+    /** Aborts the transfers that must not go on now that the replicas are known to diverge. */
     void stopWithheld() {
         sending.stop(owner::isWithheldFrom, DIVERGED);
     }
@@ -160,17 +158,14 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         receiving.cancel("this node is frozen or fenced");
     }
 
-    /** Whether this node is receiving a snapshot. */
     boolean isReceiving() {
         return !receiving.isIdle();
     }
 
-    /** The snapshots that this node is sending. */
     List<SnapshotProgress> sending() {
         return sending.progress();
     }
 
-    /** The snapshot that this node is receiving. */
     Optional<SnapshotProgress> receiving() {
         return receiving.progress();
     }

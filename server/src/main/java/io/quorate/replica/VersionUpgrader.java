@@ -53,7 +53,7 @@ final class VersionUpgrader {
         return version < ClusterVersion.NEWEST && version < supportedByAll();
     }
 
-    /** The command was applied, or its outcome is unknown. */
+    /** Records that the command from {@link #due} was applied, or that its outcome is unknown. */
     void finished() {
         isInFlight = false;
     }

@@ -18,6 +18,6 @@ public interface ChangeCallback {
      */
     void done(ReplicaPosition position, Optional<NodeId> leader);
 
-    /** The change was not done, or its outcome is unknown. The failure says which. */
+    /** The membership or leader change was not done, or its outcome is unknown. */
     void failed(Failure failure);
 }

@@ -34,7 +34,7 @@ public sealed interface Failure {
     /** The leader could not confirm the read index in time. */
     record NotConfirmed() implements Failure {}
 
-    /** The read would have to wait for a member whose disk hangs. */
+    /** The read would have to wait for this node's disk, which hangs. */
     record DiskStalled() implements Failure {}
 
     /**
@@ -54,10 +54,7 @@ public sealed interface Failure {
     /** The command exceeds the size limits of the group's current cluster version. */
     record VersionTooOld() implements Failure {}
 
-    /**
-     * A transaction across groups has kept one of the keys locked for as long as the request could
-     * wait.
-     */
+    /** A cross-group transaction kept a key locked for as long as the request could wait. */
     record KeyLocked() implements Failure {}
 
     /** The disk is full, so the journal has no space. */
@@ -92,7 +89,7 @@ public sealed interface Failure {
     /** The write reached the log, so it may have taken effect or may still do so. */
     record OutcomeUnknown(String why) implements Failure {}
 
-    /** A failure that only a session's read can have. */
+    /** A failure that only a read with a session token can have. */
     sealed interface SessionFailure extends Failure {}
 
     /**
@@ -103,9 +100,7 @@ public sealed interface Failure {
      */
     record Behind(Floor floor, Floor here, Optional<NodeId> better) implements SessionFailure {}
 
-    /**
-     * The session's minimum revision is from another epoch (restore generation) than this state.
-     */
+    /** The session token is from another epoch; a restore or site promotion starts a new one. */
     record OtherEpoch(Floor floor, Floor here) implements SessionFailure {}
 
     /** The session's minimum revision is higher than any that existed when the read arrived. */
@@ -126,9 +121,7 @@ public sealed interface Failure {
     /** The change would leave too many voters whose states are known to be corrupt. */
     record WouldLoseHealthyMajority() implements ChangeFailure {}
 
-    /**
-     * The leadership transfer did not complete in time, so the current leader continues to lead.
-     */
+    /** The leadership transfer timed out, so the current leader continues to lead. */
     record TransferTimedOut() implements ChangeFailure {}
 
     /** The member that was to lead is unhealthy, so the current leader continues to lead. */

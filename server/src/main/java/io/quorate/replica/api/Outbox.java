@@ -5,10 +5,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 
-/**
- * Sends messages to peers. Messages may be lost: an outbox is bounded, and drops messages when it
- * is full.
- */
+/** Sends messages to peers. Its queues are bounded, and drop messages when they are full. */
 public interface Outbox {
 
     /** Queues a message, which is sent by the next {@link #flush} at the latest. */

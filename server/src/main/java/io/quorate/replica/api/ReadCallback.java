@@ -16,20 +16,18 @@ public interface ReadCallback {
     /** The replica could not serve the read at the required consistency. */
     void failed(Failure failure);
 
-    /**
-     * The keys of a linearizable read. It waits while a prepared transaction writes any of them.
-     */
+    /** The keys of a linearizable read, which waits while a prepared transaction writes any. */
     default Optional<KeySpan> keys() {
         return Optional.empty();
     }
 
-    /** A callback of two functions, for a read that waits for no transaction. */
+    /** Builds a callback from two functions, for a read that waits for no transaction's locks. */
     static ReadCallback of(
             BiConsumer<KeyValueMachine, ReplicaPosition> onServe, Consumer<Failure> onFailure) {
         return of(Optional.empty(), onServe, onFailure);
     }
 
-    /** A callback of two functions, for a read with these {@link #keys}. */
+    /** Builds a callback from two functions, for a read of these {@link #keys}. */
     static ReadCallback of(
             Optional<KeySpan> keys,
             BiConsumer<KeyValueMachine, ReplicaPosition> onServe,

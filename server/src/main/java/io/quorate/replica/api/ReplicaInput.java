@@ -60,7 +60,6 @@ public sealed interface ReplicaInput {
     /** A timer tick, on which the replica checks its deadlines. */
     record Tick() implements ReplicaInput {}
 
-    /** A peer's message. */
     record FromPeer(NodeId from, PeerMessage message) implements ReplicaInput {}
 
     /**
@@ -160,7 +159,7 @@ public sealed interface ReplicaInput {
      */
     record TxnStep(Write write) implements ForGroup {}
 
-    /** A change of the membership. */
+    /** A request to add, remove or promote members of the group. */
     record Change(MembershipChange change, ChangeCallback callback) implements Request, ForGroup {}
 
     /**
@@ -170,17 +169,13 @@ public sealed interface ReplicaInput {
      */
     record Transfer(Optional<NodeId> to, ChangeCallback callback) implements Request, ForGroup {}
 
-    /**
-     * A read of the state machine. The replica serves it on the loop, as soon as the read's
-     * condition holds.
-     */
+    /** A read of the state machine, served on the loop once the state is fresh enough for it. */
     sealed interface ReadRequest extends Request, ForGroup {
 
-        /** The callback for the result. */
         ReadCallback callback();
     }
 
-    /** A read of the state as it is now. */
+    /** A read of the current state, either linearizable or eventual. */
     record Read(ReadLevel level, ReadCallback callback) implements ReadRequest {}
 
     /**

@@ -3,10 +3,7 @@ package io.quorate.replica.api;
 /** The queue through which adapters pass inputs to a replica. Safe to call from any thread. */
 public interface ReplicaMailbox {
 
-    /**
-     * Queues an input for the next turn. That turn refuses client requests beyond the replica's
-     * limit.
-     */
+    /** Queues an input for the replica. Client requests beyond the node's limit are refused. */
     void post(ReplicaInput input);
 
     /** The replica's status after a recent turn. */

@@ -10,16 +10,16 @@ import io.quorate.replica.snapshot.SnapshotEvent;
  */
 public interface ReplicaObserver {
 
-    /** The engine reported an event. */
+    /** The consensus engine reported an event, such as an election. */
     void event(Event event);
 
-    /** A snapshot was taken, sent, or put in place. */
+    /** A snapshot was taken, sent, received or installed, or one of these steps failed. */
     default void snapshot(SnapshotEvent event) {}
 
     /** A comparison or a scrub of states reported an event. */
     default void digest(DigestEvent event) {}
 
-    /** A batch was applied. */
+    /** A batch of log entries was applied to the state machine. */
     void applied(int entries, long appliedIndex);
 
     /** The store refused a batch for now. The replica will offer it again. */
@@ -28,6 +28,6 @@ public interface ReplicaObserver {
     /** The replica refused proposals, or their outcome is unknown. */
     void failed(Failure failure, int requests);
 
-    /** Reads that had to wait have failed. */
+    /** Queued reads have failed, for example after a timeout. */
     default void readsFailed(Failure failure, int reads) {}
 }

@@ -52,8 +52,8 @@ public interface WriteCallback {
     default void leadershipEnded() {}
 
     /**
-     * The ordering key. Writes with equal keys enter the log in order, so if one waits for a lock,
-     * the later ones wait too.
+     * Writes that return equal objects here enter the log in order: if one waits for a lock, the
+     * later ones wait too.
      */
     default Object order() {
         return this;

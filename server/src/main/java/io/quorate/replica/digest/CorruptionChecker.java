@@ -53,7 +53,6 @@ public final class CorruptionChecker implements Timed {
         /** The index of the snapshot from which the state at startup was installed; 0 if none. */
         long initialSnapshotIndex();
 
-        /** Whether a snapshot is arriving. */
         boolean isReceiving();
 
         /** Quarantines the state: stops serving it. */
@@ -62,7 +61,6 @@ public final class CorruptionChecker implements Timed {
         /** Lifts the quarantine: serves the state again. */
         void cleared();
 
-        /** Reports an event. */
         void event(DigestEvent event);
     }
 
@@ -72,7 +70,6 @@ public final class CorruptionChecker implements Timed {
     /** The first {@link ClusterVersion} in which members request digest comparisons on demand. */
     private static final int ON_DEMAND_VERSION = ClusterVersion.WITH_GROUPS;
 
-    /** How many callers may wait for a comparison. */
     private static final int WAITERS_MAX = 64;
 
     /**
@@ -151,10 +148,7 @@ public final class CorruptionChecker implements Timed {
         if (state.isJustCompared()) applyVerdict();
     }
 
-    /**
-     * Restores a quarantine from the verdict stored in the state. The owner must be ready for
-     * calls.
-     */
+    /** Restores a quarantine that the stored state records. Call it once the owner is ready. */
     public void begin() {
         if (!isHealthy()) quarantine();
     }
@@ -168,23 +162,17 @@ public final class CorruptionChecker implements Timed {
         return rows == RowStatus.SUSPECT || rows == RowStatus.CORRUPT;
     }
 
-    /** Whether this state is waiting to be replaced. No entries are applied to it. */
+    /** Whether this node's corrupt state awaits a snapshot. No entries are applied to it. */
     public boolean awaitsReplacement() {
         return !majority.isEmpty();
     }
 
-    /**
-     * Whether the members' states differ and nobody can tell which is right. The cluster then takes
-     * no writes.
-     */
+    /** Whether replicas differ and no majority agrees. The group then takes no writes. */
     public boolean isDiverged() {
         return state.digestVerdict() instanceof DigestVerdict.Diverged;
     }
 
-    /**
-     * Whether enough states would still be healthy after a change of the voters, as far as this
-     * node knows.
-     */
+    /** Whether enough voters would have intact states after a change, as far as is known. */
     public boolean allows(TargetMembership target) {
         return state.digestVerdict()
                 .allows(engineView.members().target().voters().keySet(), target.voters().keySet());
@@ -195,7 +183,6 @@ public final class CorruptionChecker implements Timed {
         return majority.isEmpty() || sources.accepts(member, majority);
     }
 
-    /** The current status. */
     public DigestStatus status() {
         return new DigestStatus(state.digestReports(), state.digestVerdict(), isHealthy());
     }
@@ -233,7 +220,10 @@ public final class CorruptionChecker implements Timed {
         stateRequestThrottle.arm(alarm, this::shouldRequestState);
     }
 
-    /** Reports once per period that the last verdict still holds. Heartbeats cause enough turns. */
+    /**
+     * Reports once per period that the last digest comparison still holds. It needs no timer,
+     * because heartbeats cause enough turns.
+     */
     public void turnEnds(long nowNanos) {
         boolean isCurrent =
                 engineView.leader().isPresent()

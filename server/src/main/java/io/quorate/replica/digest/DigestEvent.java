@@ -8,9 +8,7 @@ import java.util.SortedSet;
 /** An event of corruption checking, for logs and metrics. */
 public sealed interface DigestEvent {
 
-    /**
-     * The members' digests were compared at an index. Repeated while they stay equal and unchanged.
-     */
+    /** The members' digests were compared at an index. Repeated while nothing changes. */
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
     /**

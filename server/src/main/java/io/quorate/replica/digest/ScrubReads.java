@@ -5,11 +5,10 @@ import io.quorate.core.state.digest.DigestScan;
 /** Reads the rows of a store for a scrub, off the loop. */
 public interface ScrubReads {
 
-    /** The progress of a scan. */
+    /** How a scrub step ended: more rows remain, all are read, or the store was closed. */
     enum Progress {
         MORE,
         OVER,
-        /** The store was closed. */
         CLOSED
     }
 

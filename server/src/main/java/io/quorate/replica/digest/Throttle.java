@@ -4,9 +4,7 @@ import io.quorate.core.Alarm;
 
 import java.util.function.BooleanSupplier;
 
-/**
- * Throttles an action: lets it happen at most once a period. The first time it may happen at once.
- */
+/** Lets an action happen at most once a period. The first time, it may happen at once. */
 final class Throttle {
 
     private final long periodNanos;

@@ -21,9 +21,7 @@ public final class RedoFragments {
 
     private final List<Bytes> open = new ArrayList<>();
 
-    /**
-     * Splits a redo record, or returns it whole if it fits. Each result has an exact-size array.
-     */
+    /** Splits a redo record, or returns it whole if it fits. No result has spare capacity. */
     static List<Bytes> split(Bytes redo, int bytesMax) {
         if (redo.size() <= bytesMax) return List.of(Bytes.wrap(redo.toArray()));
         List<Bytes> fragments = new ArrayList<>();

@@ -17,9 +17,7 @@ final class RingInbox {
 
     private static final int TURN_READ_BYTES_MAX = 4 << 20;
 
-    /**
-     * The limit on queued peer messages; more are dropped. Client calls are limited by the node.
-     */
+    /** The most bytes of queued peer messages; more are dropped. The node limits client calls. */
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     private record Waiting(RingInput input, long sinceNanos) {}

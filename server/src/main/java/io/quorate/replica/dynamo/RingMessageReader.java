@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Reads what {@link RingMessageWriter} writes, and bounds every key and list. */
+/** Decodes the messages of a quorum keyspace, and limits the size of every key and list. */
 record RingMessageReader(RowReader from) {
 
     /** The limit on the rows in a decoded message, well above the size of any page. */

@@ -23,7 +23,7 @@ import io.quorate.replica.dynamo.RingEnvelopeCodec.ReplyKind;
 import java.util.SortedMap;
 import java.util.TreeSet;
 
-/** Writes what {@link RingMessageReader} reads. */
+/** Encodes the messages of a quorum keyspace, for {@link RingMessageReader} to decode. */
 record RingMessageWriter(RowWriter to) {
 
     void message(RingMessage message) {

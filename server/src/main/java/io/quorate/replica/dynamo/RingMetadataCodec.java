@@ -12,10 +12,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Encodes a replica's metadata, except the ring configuration, which rarely changes and has its own
- * row.
- */
+/** Encodes a ring replica's metadata, except the ring configuration, which has its own row. */
 final class RingMetadataCodec {
 
     private static final int JOINED = 1;

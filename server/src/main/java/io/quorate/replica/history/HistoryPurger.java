@@ -41,7 +41,6 @@ public final class HistoryPurger implements Timed {
         this.limits = limits;
     }
 
-    /** The current progress. */
     public HistoryStatus status() {
         return new HistoryStatus(state.compactedRevision(), removed, rows);
     }
@@ -65,7 +64,7 @@ public final class HistoryPurger implements Timed {
         return !isReading && removed < state.compactedRevision();
     }
 
-    /** A page was read. It is ignored if the state was replaced in the meantime. */
+    /** Deletes a page of old rows, unless a snapshot has replaced the state since it was read. */
     public void onPageRead(PurgePageResult read) {
         isReading = false;
         if (read.installs() != installs || read.page().isEmpty()) return;

@@ -1,8 +1,6 @@
 package io.quorate.replica.history;
 
-/**
- * The retention policy: how much history to keep. The leader gradually compacts what exceeds this.
- */
+/** How much key history to keep. The leader gradually compacts everything older. */
 public sealed interface HistoryRetention {
 
     /** Keep everything until an operator or a client asks for a compaction. */

@@ -5,7 +5,7 @@ import io.quorate.core.state.mvcc.PurgePage;
 import java.util.Optional;
 
 /**
- * The result of reading a page.
+ * A page of compacted history rows that was read in order to delete them.
  *
  * @param installs as in {@link PurgePageRequest}
  * @param page empty if the store was closed before

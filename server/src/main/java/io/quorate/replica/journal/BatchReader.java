@@ -39,10 +39,7 @@ final class BatchReader {
         loadedAt = -1;
     }
 
-    /**
-     * Loads the batch at an offset. Returns false if there is no complete and intact batch of this
-     * journal.
-     */
+    /** Loads the batch at an offset; false if no intact batch of this journal is there. */
     boolean load(int offset) throws IOException {
         if (loadedAt == offset) return true;
         loadedAt = -1;
@@ -88,7 +85,6 @@ final class BatchReader {
         }
     }
 
-    /** The window's content. */
     ByteBuffer window() {
         return window;
     }

@@ -31,10 +31,8 @@ public interface Disk {
      */
     DiskFile create(String name, long bytes) throws IOException;
 
-    /** Opens an existing file. */
     DiskFile open(String name) throws IOException;
 
-    /** Deletes an existing file. */
     void delete(String name) throws IOException;
 
     /** Renames a file in one step. The new name must be free. */

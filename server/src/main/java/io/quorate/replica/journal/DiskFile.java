@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 /** An open file of a {@link Disk}. */
 public interface DiskFile extends AutoCloseable {
 
-    /** The size of the file in bytes. */
     long size() throws IOException;
 
     /** Writes all that remains in the buffer. Not durable before {@link #sync}. */

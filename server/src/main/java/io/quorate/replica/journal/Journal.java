@@ -358,7 +358,6 @@ public final class Journal implements AutoCloseable {
         return segments.bytes();
     }
 
-    /** The limits of this journal. */
     public JournalLimits limits() {
         return limits;
     }
@@ -368,7 +367,7 @@ public final class Journal implements AutoCloseable {
         return new SegmentAllocator(disk, limits.segmentBytes(), JournalFormat.tempName("ahead"));
     }
 
-    /** Gives the journal a prepared segment. */
+    /** Gives the journal a preallocated file to use as its next segment. */
     public void offer(SpareSegment prepared) {
         InvariantViolation.require(spare == null, "the journal has a spare segment already");
         spare = prepared;

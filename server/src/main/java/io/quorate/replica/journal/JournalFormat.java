@@ -63,9 +63,7 @@ final class JournalFormat {
      */
     static final int BATCH_ROUND = 32;
 
-    /**
-     * The magic number of the end marker, "QJEN": this segment is full, and the next is durable.
-     */
+    /** The magic number "QJEN" of the marker that ends a full segment once the next is durable. */
     static final int CLOSED_MAGIC = 0x4E454A51;
 
     /** Bytes of the marker after the last batch of a full segment. */
@@ -141,9 +139,7 @@ final class JournalFormat {
 
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
-    /**
-     * The no-vote period assumed for a promise record that has none: the usual election timeout.
-     */
+    /** The no-vote period of a promise record that stores none: the usual election timeout. */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
     private JournalFormat() {}

@@ -51,9 +51,7 @@ final class JournalIndex {
         return highestRound;
     }
 
-    /**
-     * The sequence of the batch after which the logs have a hole, if they have not continued since.
-     */
+    /** The sequence number of the last batch before lost ones, until the logs have resumed. */
     Optional<Long> holeAfterSequence() {
         return holeAfterSequence;
     }
@@ -69,9 +67,7 @@ final class JournalIndex {
         return logs.computeIfAbsent(group, absent -> new GroupIndex(hole));
     }
 
-    /**
-     * The index of a group's log, or an empty one that is not registered if the group is unknown.
-     */
+    /** The index of a group's log; for an unknown group, an empty one that is not kept. */
     GroupIndex peek(GroupId group) {
         GroupIndex log = logs.get(group);
         return log == null ? new GroupIndex(Optional.empty()) : log;
@@ -103,9 +99,7 @@ final class JournalIndex {
                 && logs.values().stream().noneMatch(log -> log.isRecorded);
     }
 
-    /**
-     * Records that a group's state matches this journal. Returns whether all groups are verified.
-     */
+    /** Records that a group's state matches this journal. Returns whether all groups' do. */
     boolean markVerified(GroupId group) {
         verified.add(group);
         return verified.containsAll(logs.keySet());

@@ -36,10 +36,7 @@ public final class JournalQueue {
         /** Release entries up to an index. */
         record Release(GroupId group, long index) implements Request {}
 
-        /**
-         * Drop all records of a group that the node no longer hosts. This is the group's last
-         * request.
-         */
+        /** Drop all records of a group that the node no longer hosts; its last request. */
         record RemoveGroup(GroupId group) implements Request {}
     }
 
@@ -155,12 +152,11 @@ public final class JournalQueue {
         tickets.forEach(responses::persisted);
     }
 
-    /** Whether a fetch waits. */
     public boolean hasFetch() {
         return !fetches.isEmpty();
     }
 
-    /** Serves the oldest fetch. */
+    /** Reads the log entries of the oldest waiting fetch request, and responds with them. */
     public void fetch() throws IOException, JournalCorruptException {
         Request.Fetch next = fetches.remove();
         Effect.FetchEntries fetch = next.fetch();

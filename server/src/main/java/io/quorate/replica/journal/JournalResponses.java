@@ -5,10 +5,7 @@ import io.quorate.core.engine.GroupId;
 
 import java.util.List;
 
-/**
- * Receives the journal's results. It is called on the journal's thread, so it must only enqueue
- * them.
- */
+/** Receives the journal's results on the journal's thread, so it must only enqueue them. */
 public interface JournalResponses {
 
     /** A group's writes up to this ticket are fsynced. Earlier tickets get no call of their own. */
@@ -17,13 +14,9 @@ public interface JournalResponses {
     /** The response to a fetch; empty if the journal lacks the first requested entry. */
     void fetched(GroupId group, long ticket, List<Entry> entries);
 
-    /**
-     * Reports a group's entries that pin full segments. Called at startup and for each new segment.
-     */
+    /** Reports a group's entries that pin full segments, at startup and at each new segment. */
     void backlog(GroupId group, SegmentBacklog backlog);
 
-    /**
-     * Reports that the disk became too full for the next segment, or has space again (the default).
-     */
+    /** Reports that the disk is too full for the next segment, or that it has space again. */
     void spaceChanged(boolean hasSpace);
 }

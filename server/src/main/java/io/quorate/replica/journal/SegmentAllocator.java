@@ -2,9 +2,7 @@ package io.quorate.replica.journal;
 
 import java.io.IOException;
 
-/**
- * Creates preallocated segment files. Immutable, so another thread than the journal's may use it.
- */
+/** Creates preallocated journal segment files. Immutable, so any thread may use it. */
 public record SegmentAllocator(Disk disk, int segmentBytes, String name) {
 
     /**

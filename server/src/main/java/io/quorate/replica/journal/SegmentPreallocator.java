@@ -2,17 +2,14 @@ package io.quorate.replica.journal;
 
 import java.util.Optional;
 
-/**
- * Preallocates the next segment, off the journal's thread, and retries while the disk has no space.
- */
+/** Preallocates the journal's next segment on another thread, retrying while the disk is full. */
 public interface SegmentPreallocator {
 
-    /** Requests one more segment. */
     void request();
 
     /** Returns the prepared segment, if there is one. The caller then owns it. */
     Optional<SpareSegment> take();
 
-    /** Whether the last attempt failed. */
+    /** Whether the last attempt to preallocate a segment failed. */
     boolean isFailing();
 }

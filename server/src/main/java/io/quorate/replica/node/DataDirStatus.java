@@ -11,9 +11,7 @@ public sealed interface DataDirStatus {
     /** All members have accepted this data directory, or it has been used in the cluster before. */
     record Confirmed() implements DataDirStatus {}
 
-    /**
-     * The data directory is new, and some members have yet to say whether they knew an older one.
-     */
+    /** The data directory is new, and some members have yet to say if they knew an older one. */
     record New() implements DataDirStatus {}
 
     /**
@@ -22,8 +20,6 @@ public sealed interface DataDirStatus {
      */
     record Unconfirmed() implements DataDirStatus {}
 
-    /**
-     * A member knew this node with an older data directory, which is lost with its votes and log.
-     */
+    /** A member knew this node with an older data directory, whose votes and log are lost. */
     record Refused(NodeId by) implements DataDirStatus {}
 }

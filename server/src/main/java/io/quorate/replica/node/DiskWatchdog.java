@@ -58,7 +58,7 @@ final class DiskWatchdog {
         missedChecks = 0;
     }
 
-    /** Makes the check that is due. An early call does no harm. */
+    /** Counts a missed check if writes still wait for an fsync. An early call does no harm. */
     void check(long nowNanos) {
         if (waiting.isEmpty()) {
             isStalled = false;
@@ -71,7 +71,6 @@ final class DiskWatchdog {
         }
     }
 
-    /** When the next check is due. */
     long wakeNanos() {
         return isArmed ? checkNanos : Long.MAX_VALUE;
     }

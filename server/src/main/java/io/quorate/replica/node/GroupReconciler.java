@@ -37,7 +37,7 @@ public final class GroupReconciler {
     /** The least time between two reconciliations. */
     private static final long RECONCILE_NANOS = 100_000_000;
 
-    /** The node. It opens and closes replicas. */
+    /** The node, which opens and closes replicas for the reconciler. */
     public interface Host {
 
         /**
@@ -62,9 +62,7 @@ public final class GroupReconciler {
     private final TxnDriver txns = new TxnDriver(new TxnHost());
     private final NodeId self;
 
-    /**
-     * The managed groups, newest first: moving the newest one's leader disturbs the fewest clients.
-     */
+    /** The groups, newest first: moving the newest one's leader disturbs the fewest clients. */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
 
@@ -96,7 +94,6 @@ public final class GroupReconciler {
         rightsVersion = 0;
     }
 
-    /** The reconciler of the rings. */
     public RingReconciler rings() {
         return rings;
     }
@@ -107,7 +104,6 @@ public final class GroupReconciler {
         txns.unregister(group);
     }
 
-    /** The driver of transactions across groups. */
     public TxnDriver txns() {
         return txns;
     }

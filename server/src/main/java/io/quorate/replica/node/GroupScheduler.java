@@ -93,10 +93,7 @@ public final class GroupScheduler implements Mailboxes {
         this.turnDurations = turnDurations;
     }
 
-    /**
-     * Wraps the journal with the disk watchdog. If writes stall, all replicas get {@link
-     * ReplicaInput.DiskStall}.
-     */
+    /** Wraps the journal to detect a hanging disk, which all replicas are then told about. */
     public JournalPort watched(JournalPort journal) {
         return request -> {
             if (request instanceof Request.Persist(GroupId group, Effect.Persist persist))
@@ -245,7 +242,7 @@ public final class GroupScheduler implements Mailboxes {
         postAll(new ReplicaInput.DiskStall(isDiskStalled));
     }
 
-    /** Whether a pass is under way, and other replicas wait for their turn in it. */
+    /** Whether the scheduler is in a pass over its replicas, and more of them are yet to run. */
     public boolean hasTurnsLeft() {
         return turnsLeft > 0;
     }
@@ -307,7 +304,7 @@ public final class GroupScheduler implements Mailboxes {
         return isPaused ? Long.MAX_VALUE : slot.wakeNanos;
     }
 
-    /** Refuses every request from now on, or stops doing so. */
+    /** Refuses every client request with this failure from now on; empty ends the refusals. */
     public void refuseAll(Optional<Failure> why) {
         refusal = why;
     }
@@ -325,9 +322,7 @@ public final class GroupScheduler implements Mailboxes {
         }
     }
 
-    /**
-     * Whether this node accepts writes: its disk is neither full nor stalled, and it is serving.
-     */
+    /** Whether this node accepts writes: it is serving, and its disk is not full or stalled. */
     public boolean canWrite() {
         return hasSpace && !isDiskStalled && !isRefusing();
     }
@@ -337,7 +332,6 @@ public final class GroupScheduler implements Mailboxes {
         return refusal;
     }
 
-    /** Whether every request is refused. */
     public boolean isRefusing() {
         return refusal.isPresent();
     }
@@ -378,13 +372,13 @@ public final class GroupScheduler implements Mailboxes {
         return slot != null && slot.replica.mayLead(member);
     }
 
-    /** See {@link GroupReplica#isStateTrusted}. */
+    /** Whether this node hosts a group, and its state is neither corrupt nor diverged. */
     boolean isStateTrusted(GroupId group) {
         Slot slot = slots.get(group);
         return slot != null && slot.replica.isStateTrusted();
     }
 
-    /** See {@link GroupReplica#durableCommit}. */
+    /** A group's commit index that is durable on this node's disk. */
     long durableCommit(GroupId group) {
         return slots.get(group).replica.durableCommit();
     }

@@ -55,7 +55,6 @@ public final class LostDiskGuard {
         confirmIfAllAccepted();
     }
 
-    /** The current status of the data directory. */
     public DataDirStatus status() {
         return status;
     }
@@ -75,7 +74,7 @@ public final class LostDiskGuard {
             setStatus(new DataDirStatus.Unconfirmed());
     }
 
-    /** Updates the membership, which may be unchanged. */
+    /** Takes the cluster's current members. Passing the same ones again does no harm. */
     public void members(Members current) {
         if (current == members) return;
         members = current;

@@ -25,9 +25,7 @@ final class TimeoutSlack {
     /** Two election timeouts within this time mean that the election between them failed. */
     static final long SHORT_TERM_NANOS = 10_000_000_000L;
 
-    /**
-     * The extra election timeout after the first failed election. Each further failure doubles it.
-     */
+    /** The extra election timeout after one failed election. Each further failure doubles it. */
     static final long BACKOFF_NANOS_MIN = 250_000_000;
 
     /** Failed elections of several groups within this time share a cause, and count once. */
@@ -64,9 +62,7 @@ final class TimeoutSlack {
         return pauses;
     }
 
-    /**
-     * Records the time between a group's last two election timeouts, and backs off if it is short.
-     */
+    /** Extends the election timeout if a group's last two timeouts came close together. */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

@@ -76,7 +76,6 @@ final class PendingReads {
             alarm.at(each.requested().requestedNanos() + WAIT_NANOS_MAX);
     }
 
-    /** Fails all waiting reads. */
     void refuseAll(Failure failure) {
         List<Batch> all = new ArrayList<>(requested.values());
         requested.clear();

@@ -120,9 +120,7 @@ public final class ReadQueue implements Timed {
         }
     }
 
-    /**
-     * Batches this turn's reads, and returns the ticket for their read index request, if needed.
-     */
+    /** Batches this turn's reads. Returns the number of their ReadIndex request, if any. */
     public OptionalLong requestReadIndex(long nowNanos) {
         sessions.nextRound().ifPresent(arrived::add);
         if (arrived.isEmpty()) return OptionalLong.empty();

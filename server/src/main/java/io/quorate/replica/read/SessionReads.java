@@ -59,7 +59,7 @@ final class SessionReads {
         return waiting.size();
     }
 
-    /** How many reads have had to wait. */
+    /** How many session reads have had to wait since startup. */
     long waits() {
         return lastNumber;
     }
@@ -113,7 +113,6 @@ final class SessionReads {
         return waiting.read().floor().compareTo(here) > 0;
     }
 
-    /** Fails the reads that have timed out. */
     void expire(long nowNanos) {
         if (waiting.isEmpty()) return;
         var next = new Alarm(nowNanos);
@@ -140,7 +139,6 @@ final class SessionReads {
         read.callback().failed(behind);
     }
 
-    /** Fails all waiting reads. */
     void refuseAll(Failure failure) {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();

@@ -41,15 +41,11 @@ public final class CatchUpTracker {
         members.put(member, new Member(index, nowNanos));
     }
 
-    /** Whether no member is catching up. */
     public boolean isEmpty() {
         return members.isEmpty();
     }
 
-    /**
-     * Stops tracking members that have caught up, timed out or left, or that this node no longer
-     * leads.
-     */
+    /** Forgets the members that have caught up, timed out or no longer follow this node. */
     public void tick(long nowNanos, EngineStatus engine) {
         members.entrySet().removeIf(it -> isDone(nowNanos, it.getKey(), it.getValue(), engine));
     }
@@ -66,9 +62,7 @@ public final class CatchUpTracker {
         return nowNanos - member.progressNanos >= timeoutNanos;
     }
 
-    /**
-     * The index after which the tracked members need all entries; Long.MAX_VALUE if there are none.
-     */
+    /** The tracked members need all entries after this index; Long.MAX_VALUE if none do. */
     public long neededIndex() {
         long needed = Long.MAX_VALUE;
         for (Member member : members.values()) needed = Math.min(needed, member.matchIndex);

@@ -10,7 +10,6 @@ import java.util.HexFormat;
 /** Computes a SHA-256 incrementally, to identify content. Not thread-safe. */
 public final class ContentHash {
 
-    /** How many bytes a hash has. */
     public static final int BYTES = 32;
 
     private final MessageDigest digest;
@@ -28,7 +27,6 @@ public final class ContentHash {
         digest.update(content);
     }
 
-    /** Adds bytes. */
     public void add(Bytes content) {
         digest.update(content.array(), content.arrayOffset(), content.size());
     }

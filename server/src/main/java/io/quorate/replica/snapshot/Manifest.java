@@ -46,7 +46,6 @@ public record Manifest(LogId applied, long revision, List<SnapshotFile> files) {
         }
     }
 
-    /** The total size of the files. */
     public long bytes() {
         return files.stream().mapToLong(SnapshotFile::bytes).sum();
     }

@@ -17,9 +17,7 @@ public sealed interface SnapshotEvent {
     /** This node began to offer a member a snapshot. */
     record SendingBegan(NodeId to, long index, long bytes) implements SnapshotEvent {}
 
-    /**
-     * A member now has the snapshot's content. {@code bytesSent} counts what this node had to send.
-     */
+    /** A member now has the snapshot. {@code bytesSent} excludes the files that it already had. */
     record Sent(NodeId to, long index, long bytesSent, long nanos) implements SnapshotEvent {}
 
     /** A member did not get the snapshot. */

@@ -81,9 +81,7 @@ public sealed interface SnapshotMessage extends PeerMessage {
     enum Outcome {
         /** The receiver durably has everything that the snapshot covers, from whatever source. */
         HELD,
-        /**
-         * The receiver could not install the snapshot, because it is corrupt or there is no space.
-         */
+        /** The receiver could not install the snapshot: it is corrupt, or there is no space. */
         FAILED
     }
 

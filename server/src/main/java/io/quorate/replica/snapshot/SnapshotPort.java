@@ -12,29 +12,27 @@ public interface SnapshotPort {
     /** The index of the snapshot from which the state at startup was installed; 0 if none. */
     long initialSnapshotIndex();
 
-    /** Takes a snapshot of the state; {@link SnapshotResult.Taken}. */
+    /** Takes a snapshot of the state; answered by {@code Taken}. */
     void take();
 
-    /** Reads from a snapshot that was taken; {@link SnapshotResult.Read}. */
+    /** Reads a chunk of a snapshot that this node took; answered by {@code Read}. */
     void read(long ticket, SnapshotMessage.ChunkRequest chunk);
 
     /** Deletes a snapshot that this node took. */
     void release(Bytes snapshot);
 
-    /**
-     * Prepares to receive a snapshot, in place of any earlier one; {@link SnapshotResult.Begun}.
-     */
+    /** Prepares to receive a snapshot in place of any earlier one; answered by {@code Begun}. */
     void begin(Manifest manifest);
 
-    /** Writes a received chunk, in order within each file; {@link SnapshotResult.Written}. */
+    /** Writes a received chunk, in order within each file; answered by {@code Written}. */
     void write(Bytes snapshot, int file, long offset, Bytes content);
 
-    /** Checks the received snapshot and opens it as a state; {@link SnapshotResult.Finished}. */
+    /** Checks the received snapshot and opens it as a state; answered by {@code Finished}. */
     void finish(Bytes snapshot);
 
     /**
-     * Makes the finished snapshot the live state, which a restart will open; {@link
-     * SnapshotResult.Installed}. The old state stays open until {@link #retire}.
+     * Makes the finished snapshot the live state, which a restart will open; answered by {@code
+     * Installed}. The old state stays open until {@link #retire}.
      */
     void install(Bytes snapshot);
 

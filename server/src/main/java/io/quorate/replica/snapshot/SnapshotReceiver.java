@@ -35,7 +35,6 @@ public final class SnapshotReceiver {
         /** Switches the replica to the installed state. The old one is closed afterwards. */
         void installed(Manifest manifest, Store store);
 
-        /** Reports an event. */
         void event(SnapshotEvent event);
     }
 
@@ -99,7 +98,7 @@ public final class SnapshotReceiver {
         this.limits = limits;
     }
 
-    /** A member offers a snapshot. */
+    /** Handles a member's snapshot offer: begins to receive it, defers it, or declines it. */
     public void receive(long nowNanos, NodeId from, SnapshotMessage.Offer offer) {
         if (!owner.mayComeFrom(from)) return;
         Bytes offered = offer.manifest().id();
@@ -160,7 +159,7 @@ public final class SnapshotReceiver {
         owner.send(from, new SnapshotMessage.Busy(offered));
     }
 
-    /** The disk is ready for chunks. */
+    /** Begins to request chunks, once the disk is ready for the incoming snapshot. */
     public void begun(long nowNanos, SnapshotResult.Begun result) {
         if (phase != Phase.BEGINNING || !result.snapshot().equals(id)) return;
         phase = Phase.FETCHING;
@@ -173,9 +172,7 @@ public final class SnapshotReceiver {
         requestMore(nowNanos);
     }
 
-    /**
-     * Requests more chunks as far as the window allows. After the last one, starts verification.
-     */
+    /** Requests more chunks while the window has room. After the last, starts verification. */
     private void requestMore(long nowNanos) {
         List<SnapshotFile> files = manifest.files();
         for (int file = 0; file < files.size(); file++) {
@@ -221,7 +218,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** A chunk was written. */
+    /** Requests more chunks after one was written. A corrupt file is requested again. */
     public void written(long nowNanos, SnapshotResult.Written result) {
         if (phase != Phase.FETCHING || !result.snapshot().equals(id)) return;
         writing--;
@@ -250,7 +247,7 @@ public final class SnapshotReceiver {
         drop(result.why());
     }
 
-    /** The disk could not store the snapshot. */
+    /** Aborts the transfer, because the disk could not store the snapshot. */
     public void failed(SnapshotResult.Failed result) {
         if (phase != Phase.IDLE && result.snapshot().equals(id)) abort(result.why());
     }
@@ -278,12 +275,10 @@ public final class SnapshotReceiver {
         writing = 0;
     }
 
-    /** Whether no snapshot is arriving. */
     public boolean isIdle() {
         return phase == Phase.IDLE;
     }
 
-    /** The progress of the current snapshot. */
     public Optional<SnapshotProgress> progress() {
         if (phase == Phase.IDLE) return Optional.empty();
         long here = phase == Phase.BEGINNING ? 0 : Arrays.stream(received).sum();
@@ -315,7 +310,7 @@ public final class SnapshotReceiver {
         drop("the log has brought this node as far in the meantime");
     }
 
-    /** The snapshot is the live state, which a restart will find. */
+    /** Completes the transfer, once the snapshot has durably become the live state. */
     public void installed(long nowNanos, SnapshotResult.Installed result) {
         stop();
         owner.installed(manifest, result.store());

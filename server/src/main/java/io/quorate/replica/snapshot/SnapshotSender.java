@@ -39,9 +39,7 @@ public final class SnapshotSender {
          */
         void ended(NodeId to, Optional<LogId> base);
 
-        /**
-         * The last index that the journal has dropped. A snapshot that ends before it leaves a gap.
-         */
+        /** The last index that the journal has dropped. An older snapshot would leave a gap. */
         long releasedIndex();
 
         /** The index that a snapshot taken now would have; empty if the state must not be sent. */
@@ -50,7 +48,6 @@ public final class SnapshotSender {
         /** Whether two members are in the same remote site. */
         boolean areFarTogether(NodeId one, NodeId other);
 
-        /** Reports an event. */
         void event(SnapshotEvent event);
     }
 
@@ -162,10 +159,7 @@ public final class SnapshotSender {
         current = Optional.empty();
     }
 
-    /**
-     * Offers a newly taken snapshot to the waiting members, or fails their transfers if there is
-     * none.
-     */
+    /** Offers a new snapshot to the waiting members, or fails their transfers if none was taken. */
     public void taken(long nowNanos, Optional<Manifest> manifest) {
         isTaking = false;
         hasTakingFailed = manifest.isEmpty();
@@ -218,13 +212,13 @@ public final class SnapshotSender {
                 .isPresent();
     }
 
-    /** A receiver has reported that it is busy. */
+    /** Notes that a receiver is busy but alive, so that its transfer does not time out. */
     public void receive(long nowNanos, NodeId from, SnapshotMessage.Busy busy) {
         Transfer transfer = transfers.get(from);
         if (transfer != null) transfer.lastContactNanos = nowNanos;
     }
 
-    /** A receiver requests a chunk. */
+    /** Queues a receiver's chunk request, and serves it as soon as the rate limit allows. */
     public void receive(long nowNanos, NodeId from, ChunkRequest request) {
         Transfer transfer = transfers.get(from);
         if (transfer == null || !isServed(request)) return;
@@ -248,7 +242,7 @@ public final class SnapshotSender {
                 && request.offset() <= files.get(request.file()).bytes() - request.length();
     }
 
-    /** A receiver has finished, with or without success. */
+    /** Ends the transfer to a receiver that reports success or failure. */
     public void receive(long nowNanos, NodeId from, SnapshotMessage.Ended ended) {
         boolean isCurrent = current.isPresent() && current.get().id().equals(ended.snapshot());
         if (!isCurrent || !transfers.containsKey(from)) return;
@@ -326,9 +320,7 @@ public final class SnapshotSender {
         return first;
     }
 
-    /**
-     * Sends what the rate limit allows, and repeats offers to silent receivers or times them out.
-     */
+    /** Sends chunks within the rate limit, and repeats offers to or times out silent receivers. */
     public void tick(long nowNanos) {
         while (!denied.isEmpty()) end(denied.pollFirst(), CORRUPT);
         if (transfers.isEmpty()) {
@@ -352,7 +344,6 @@ public final class SnapshotSender {
         for (NodeId to : silent) end(to, "it does not answer");
     }
 
-    /** Whether the last attempt to take a snapshot has failed. */
     public boolean hasTakingFailed() {
         return hasTakingFailed;
     }
@@ -367,7 +358,6 @@ public final class SnapshotSender {
         if (current.isPresent()) alarm.at(lastUsedNanos + limits.retentionNanos());
     }
 
-    /** The progress of all receivers. */
     public List<SnapshotProgress> progress() {
         if (transfers.isEmpty()) return List.of();
         long bytes = current.map(now -> now.manifest().bytes()).orElse(0L);

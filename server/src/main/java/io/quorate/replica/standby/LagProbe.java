@@ -51,9 +51,7 @@ final class LagProbe implements ReadCallback {
         askedNanos = OptionalLong.empty();
     }
 
-    /**
-     * The time before which all acknowledged writes are on this replica's disk; empty if unknown.
-     */
+    /** All writes acknowledged before this time are on this replica's disk; empty if unknown. */
     OptionalLong asOfNanos() {
         settle();
         return asOfNanos;

@@ -128,9 +128,7 @@ final class PromotionAcceptor {
         return new NodeReport(first.directory().sites(), members, cuts, revisions);
     }
 
-    /**
-     * Learns a chosen plan. A node that joined after the plan ignores it, and is not fenced by it.
-     */
+    /** Learns a chosen promotion plan. A node that joined later ignores it, and is not fenced. */
     void learn(PromotionPlan plan) {
         boolean wasMember =
                 plan.names(context.self) || context.members().find(context.self).isPresent();

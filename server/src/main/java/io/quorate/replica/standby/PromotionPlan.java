@@ -37,9 +37,7 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         return members.epoch();
     }
 
-    /**
-     * The message for a node that this plan leaves out, on why it now serves only eventual reads.
-     */
+    /** Tells a node that this plan leaves out why it now serves only eventual reads. */
     String whyFenced() {
         return sources.isEmpty()
                 ? members.ids().first() + " went on as the sole survivor"

@@ -28,9 +28,7 @@ final class RelayRouter {
     /** The most batches sent to a node in another site per heartbeat period. */
     private static final int BATCHES_PER_PERIOD = 20;
 
-    /**
-     * The heartbeat periods that a relay gets to deliver messages before its path counts as broken.
-     */
+    /** How many heartbeat periods a relay gets to deliver before its path counts as broken. */
     private static final int SILENT_PERIODS_MAX = 2;
 
     /**
@@ -56,9 +54,7 @@ final class RelayRouter {
         long bytes;
         long dueNanos = Long.MIN_VALUE;
 
-        /**
-         * Queues a message, or adds the receiver to an identical queued one if the order allows.
-         */
+        /** Queues a message, or adds the receiver to an equal queued one if order is kept. */
         void share(GroupId group, NodeId receiver, PeerMessage message) {
             for (Relayed.Item item : latest().reversed()) {
                 if (!item.group().equals(group)) continue;
@@ -173,9 +169,7 @@ final class RelayRouter {
         }
     }
 
-    /**
-     * Returns the relayed messages for this node, and forwards the rest if this node is the relay.
-     */
+    /** Returns the relayed messages meant for this node. A relay also forwards the others. */
     List<Relayed.Item> receive(NodeId from, Relayed relayed) {
         SortedMap<NodeId, List<Relayed.Item>> byReceiver = new TreeMap<>();
         for (Relayed.Item item : relayed.items()) {
@@ -262,13 +256,11 @@ final class RelayRouter {
                 });
     }
 
-    /** Drops all queued messages. */
     void clear() {
         toRelays.clear();
         responses.clear();
     }
 
-    /** When the next batch is due. */
     long wakeNanos() {
         long first = Long.MAX_VALUE;
         for (Batch batch : toRelays.values())

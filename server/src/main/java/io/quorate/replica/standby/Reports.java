@@ -65,9 +65,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
-    /**
-     * For each group, the age beyond which a plan keeps every write; empty if no voter knows it.
-     */
+    /** For each group, the plan keeps all writes older than this; empty if no voter knows. */
     SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
@@ -78,10 +76,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return lags;
     }
 
-    /**
-     * For each group, the last revision that a plan keeps, if the node whose log survives has
-     * reported it.
-     */
+    /** For each group, the last revision that a plan keeps, if its source node reported it. */
     SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
         SortedMap<GroupId, Long> last = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {

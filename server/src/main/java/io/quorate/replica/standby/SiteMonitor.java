@@ -53,9 +53,7 @@ final class SiteMonitor {
         grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
     }
 
-    /**
-     * Sends a heartbeat. Only an active node grants leases, and none to a node of an earlier epoch.
-     */
+    /** Sends a heartbeat. An active node grants a lease with it, except to an earlier epoch. */
     void send(long nowNanos, NodeId to, long epoch, StandbyMessage.Mode mode) {
         Sites stored = context.host.storedDirectory().sites();
         boolean grants =
@@ -73,9 +71,7 @@ final class SiteMonitor {
                 to, new StandbyMessage.Heartbeat(sent, echo, stored.version(), epoch, mode, lags));
     }
 
-    /**
-     * Handles a heartbeat. Returns whether the sender has just started, and needs a prompt reply.
-     */
+    /** Handles a heartbeat. Returns whether its sender just started and needs a prompt reply. */
     boolean receive(long nowNanos, NodeId from, StandbyMessage.Heartbeat heartbeat) {
         Peer peer = peers.computeIfAbsent(from, _ -> new Peer());
         boolean isNew =
@@ -121,10 +117,7 @@ final class SiteMonitor {
         }
     }
 
-    /**
-     * The lease that expires first, until which this node may serve; empty without a standby
-     * timeout.
-     */
+    /** This node may serve until its first lease expires; empty without a standby timeout. */
     Optional<Lease> lease() {
         Sites sites = context.sites();
         if (sites.timeoutNanos() == 0 || !sites.areSeveral()) return Optional.empty();
@@ -138,10 +131,7 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /**
-     * Given a time for each member of a site, the latest time that a majority of them have reached
-     * or passed.
-     */
+    /** The latest time that a majority of a site's members have reached, given each one's time. */
     private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
         long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
         return times[times.length - sites.majority(site)];
@@ -187,14 +177,11 @@ final class SiteMonitor {
         return nowNanos - heardNanos > context.config.silenceNanos();
     }
 
-    /**
-     * Whether a peer has echoed a heartbeat sent after this time, and so has all earlier messages.
-     */
+    /** Whether a peer echoed a heartbeat sent after this time, and so got all earlier messages. */
     boolean hasEchoed(NodeId node, long sinceNanos) {
         return peers.containsKey(node) && peers.get(node).echoedNanos > sinceNanos;
     }
 
-    /** A peer's last heartbeat. */
     Optional<StandbyMessage.Heartbeat> last(NodeId node) {
         return Optional.ofNullable(peers.get(node)).map(peer -> peer.last);
     }

@@ -13,9 +13,7 @@ import io.quorate.replica.api.WriteCallback;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * On the leader of group 1: records the members' sites and the standby timeout in the directory.
- */
+/** Lets group 1's leader record the members' sites and the standby timeout in its log. */
 final class SiteRecorder {
 
     private final StandbyContext context;

@@ -143,9 +143,7 @@ public final class StandbyDriver {
         return epoch > context.first().state().epoch() && context.sites().areSeveral();
     }
 
-    /**
-     * Whether a promotion removed a node. That node may still connect, to learn that it is fenced.
-     */
+    /** Whether a promotion removed a node, which may still connect to learn that it is fenced. */
     public boolean hasFenced(NodeId node) {
         return acceptor.state().plan().filter(plan -> plan.members().isRemoved(node)).isPresent();
     }
@@ -209,9 +207,7 @@ public final class StandbyDriver {
         else host.send(group, to, message);
     }
 
-    /**
-     * Wraps the mailboxes for peer messages, to handle standby messages and drop fenced traffic.
-     */
+    /** Wraps the mailboxes to handle standby messages, and to drop messages of fenced nodes. */
     public Mailboxes intercept(Mailboxes others) {
         return new Mailboxes() {
             @Override
@@ -335,10 +331,7 @@ public final class StandbyDriver {
         tickNanos = Long.MIN_VALUE;
     }
 
-    /**
-     * Whether a chosen plan has made a site primary, with this node, and still describes the
-     * voters.
-     */
+    /** Whether a chosen plan has already made this node's site the primary one. */
     private boolean hasPromoted(PromotionPlan plan, String name) {
         if (!plan.includes(context.self) || !plan.site().equals(name)) return false;
         return plan.epoch() >= acceptor.nextEpoch()

@@ -19,9 +19,7 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** Whether a node takes part in its groups. */
     enum Mode {
         ACTIVE,
-        /**
-         * The node has stopped changing its logs, and waits for its site's promotion to complete.
-         */
+        /** The node no longer changes its logs, and waits for its site to be promoted. */
         FROZEN,
         /** A promotion has excluded the node, which serves only eventual reads. */
         FENCED

@@ -55,9 +55,7 @@ public record StandbyStatus(
      */
     public record Lag(GroupId group, String keyspace, Optional<Long> millis) {}
 
-    /**
-     * The greatest lag in any standby site; infinite if one is not known, and NaN if there is none.
-     */
+    /** The greatest lag of any standby site; infinite if one is unknown, NaN without any. */
     public double lagSecondsMax() {
         return sites.stream()
                 .flatMap(site -> site.lags.stream())

@@ -103,7 +103,6 @@ public final class StateDirectories implements AutoCloseable {
         disk.root().syncDirectory();
     }
 
-    /** The live state. */
     public Store live() {
         return live;
     }
@@ -145,10 +144,7 @@ public final class StateDirectories implements AutoCloseable {
         return checkpoints.read(snapshot, file, offset, length);
     }
 
-    /**
-     * The keyspace directory and transaction checksums of a local snapshot that is not released
-     * yet.
-     */
+    /** The keyspace directory and transaction checksums of an unreleased local snapshot. */
     public SnapshotContents contentsOf(Manifest snapshot) {
         return checkpoints.contentsOf(snapshot.id());
     }

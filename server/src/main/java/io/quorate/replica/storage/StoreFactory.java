@@ -5,10 +5,7 @@ import io.quorate.core.store.Store;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * Opens and checkpoints the state machine's databases, named by their directories on a {@link
- * StateDisk}.
- */
+/** Opens and checkpoints the state machine's databases, each in a {@link StateDisk} directory. */
 public interface StoreFactory {
 
     /** Opens the database in a directory. An empty directory becomes a new one. */

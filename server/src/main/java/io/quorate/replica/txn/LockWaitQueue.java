@@ -65,9 +65,7 @@ public final class LockWaitQueue {
     /** The locks that proposed entries will take. */
     private final LockSet proposed = new LockSet();
 
-    /**
-     * The keys of refused writes that keep their place for a retry, with its expiry; oldest first.
-     */
+    /** The keys of refused writes whose retries keep their queue position, and until when. */
     private final Map<Footprint, Long> places = new LinkedHashMap<>();
 
     private List<Waiting> waiting = new ArrayList<>();
@@ -82,7 +80,6 @@ public final class LockWaitQueue {
         this.observer = observer;
     }
 
-    /** The number of waiting writes. */
     public int size() {
         return requests;
     }

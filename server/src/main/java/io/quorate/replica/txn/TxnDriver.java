@@ -38,14 +38,10 @@ import java.util.stream.Stream;
  */
 public final class TxnDriver {
 
-    /**
-     * The timeout of the voting phase. It is below the client's, so the client learns of the abort.
-     */
+    /** The timeout of the voting phase. It is below the client's, so the client sees the abort. */
     public static final long VOTE_NANOS_MAX = 3_000_000_000L;
 
-    /**
-     * How often complete transactions are removed, all in one batch, and failed steps are repeated.
-     */
+    /** How often completed transactions are removed in a batch, and failed steps are retried. */
     private static final long TICK_NANOS = 50_000_000;
 
     /** How long a caller waits for its transaction to complete before the outcome is unknown. */
@@ -301,7 +297,6 @@ public final class TxnDriver {
         return new TxnStats(open(), committed, aborted);
     }
 
-    /** How many callers wait for their transactions. */
     public int callers() {
         return callers.size();
     }
@@ -350,10 +345,7 @@ public final class TxnDriver {
                 age(nowNanos, id));
     }
 
-    /**
-     * The callback of a transaction's first entry. It makes the caller wait for the remaining
-     * steps.
-     */
+    /** The callback of a transaction's first entry, which makes the caller wait for the rest. */
     private final class Beginning implements WriteCallback {
 
         private final Group group;
@@ -395,9 +387,7 @@ public final class TxnDriver {
         }
     }
 
-    /**
-     * The callback of a proposed step. If the step fails or has no effect, a later run retries it.
-     */
+    /** The callback of a proposed step. A later run retries a step that failed or did nothing. */
     private final class Proposal implements WriteCallback {
 
         private final Group group;

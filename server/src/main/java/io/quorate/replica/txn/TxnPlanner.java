@@ -68,10 +68,7 @@ final class TxnPlanner {
                 .toList();
     }
 
-    /**
-     * The next step of the voting phase. Groups vote one by one in ascending order, to avoid
-     * deadlock.
-     */
+    /** The next voting step. Groups vote one by one in ascending order, to avoid deadlock. */
     private Optional<Step> vote(Transaction txn, boolean isOverdue) {
         long resultBytes = 0;
         for (TxnPart part : txn.txn().parts()) {
@@ -204,7 +201,7 @@ final class TxnPlanner {
         return List.copyOf(steps.values());
     }
 
-    /** The coordinator's open transactions with a participant, if it has closed the given one. */
+    /** Once its coordinator has closed a transaction: the ones still open with a participant. */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);
         Optional<TxnTable> table = states.apply(id.coordinator()).map(KeyValueMachine::txns);

@@ -19,7 +19,6 @@ final class ProgressNotifier {
                     Comparator.comparingLong(Check::atNanos)
                             .thenComparingLong(check -> check.watcher().id));
 
-    /** Adds a watch. */
     void add(Watcher watcher, long nowNanos) {
         watcher.progressDueNanos = nowNanos + watcher.progressNanos;
         checkWhenDue(watcher);
@@ -30,7 +29,6 @@ final class ProgressNotifier {
         checks.remove(new Check(watcher.progressCheckNanos, watcher));
     }
 
-    /** The number of watches. */
     int size() {
         return checks.size();
     }

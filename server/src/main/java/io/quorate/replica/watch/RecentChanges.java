@@ -78,7 +78,6 @@ final class RecentChanges {
         return from.compareTo(coveredFrom) >= 0;
     }
 
-    /** The number of changes. */
     int size() {
         return size;
     }

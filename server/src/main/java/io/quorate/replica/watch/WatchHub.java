@@ -112,7 +112,6 @@ public final class WatchHub {
                 : Optional.of(new WatchEnd.Compacted(first, visible));
     }
 
-    /** The number of open watches. */
     public int size() {
         return watchers.size();
     }
@@ -172,10 +171,7 @@ public final class WatchHub {
         queue(watcher);
     }
 
-    /**
-     * Ends all watches, because the state is corrupt. No new one can begin until the state is
-     * replaced.
-     */
+    /** Ends all watches, and refuses new ones until {@link #cleared}: the state is corrupt. */
     public void quarantined() {
         isQuarantined = true;
         while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt(), _ -> true);
@@ -217,7 +213,6 @@ public final class WatchHub {
         }
     }
 
-    /** Handles a signal. */
     public void handle(WatchSignal signal) {
         switch (signal) {
             case WatchSignal.Ready(long id) ->
@@ -250,7 +245,7 @@ public final class WatchHub {
         return Optional.ofNullable(watchers.get(id));
     }
 
-    /** Sets the time, at the beginning of every turn. */
+    /** Begins a turn: schedules due progress notifications, and ends leaderless watches. */
     public void tick(long now, boolean hasLeader) {
         nowNanos = now;
         if (hasLeader) {
@@ -269,9 +264,7 @@ public final class WatchHub {
         if (ended == 0) leaderlessCheckNanos = nowNanos + LEADERLESS_CHECK_NANOS;
     }
 
-    /**
-     * Says when the hub needs a turn: for a progress notification, or because there is no leader.
-     */
+    /** Sets the timer for progress notifications, and for ending watches without a leader. */
     public void arm(Alarm alarm, boolean hasLeader) {
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
         if (weight == 0) return;
@@ -357,7 +350,7 @@ public final class WatchHub {
         if (!due.isEmpty()) ports.requestTurn();
     }
 
-    /** Serves a watch in its turn. Returns how many bytes of events it sent. */
+    /** Sends a queued watch its next events, if possible. Returns how many bytes were sent. */
     private long serve(Watcher watcher) {
         if (watcher.waits != WaitState.FOR_ITS_TURN) return 0;
         if (isDeleted(watcher)) {

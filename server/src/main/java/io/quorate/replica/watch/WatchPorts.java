@@ -3,11 +3,9 @@ package io.quorate.replica.watch;
 /** The interface through which the watch hub requests store reads and turns. */
 public interface WatchPorts {
 
-    /**
-     * Reads a page off the loop. The result of {@link WatchPageTask#read} comes back as a signal.
-     */
+    /** Runs {@link WatchPageTask#read} off the event loop, and posts its result to the hub. */
     void read(WatchPageTask work);
 
-    /** Requests another turn; {@link WatchSignal.Resume} comes back. */
+    /** Makes the event loop run the hub again soon, by posting {@link WatchSignal.Resume}. */
     void requestTurn();
 }

@@ -22,6 +22,6 @@ public sealed interface WatchSignal {
     /** The store was closed before the page was read. */
     record PageLost(List<Long> watches) implements WatchSignal {}
 
-    /** The hub gets the turn that it requested. */
+    /** Wakes the hub, which had more watches to serve than fit into one event loop turn. */
     record Resume() implements WatchSignal {}
 }

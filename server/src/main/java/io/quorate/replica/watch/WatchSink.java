@@ -17,14 +17,11 @@ public interface WatchSink {
         return Access.ALLOWED;
     }
 
-    /**
-     * Whether the watch stays open while the node has no leader. The hub asks again each second.
-     */
+    /** Whether the watch stays open while the node has no leader. Asked again each second. */
     default boolean waitsForLeader() {
         return false;
     }
 
-    /** Takes the next events. */
     void send(WatchBatch batch);
 
     /** The watch has ended. No more events follow. */

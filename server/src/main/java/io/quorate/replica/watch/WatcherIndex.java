@@ -47,9 +47,7 @@ final class WatcherIndex {
         return found;
     }
 
-    /**
-     * The approximate number of comparisons in all lookups: the cost that watches add to applying.
-     */
+    /** Roughly how many comparisons all lookups took: the cost that watches add to applying. */
     long work() {
         return ofAll.work() + ofPuts.work() + ofDeletes.work();
     }
