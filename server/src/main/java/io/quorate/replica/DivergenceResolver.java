@@ -101,7 +101,7 @@ final class DivergenceResolver implements Timed {
     /** Whether a leadership transfer request chooses the state that resolves a divergence. */
     boolean isChoice(ReplicaInput.Transfer transfer) {
         if (!isDiverged() || !canRecordChoice()) return false;
-        return transfer.to().filter(engineView.members().voters()::contains).isPresent();
+        return transfer.to().filter(to -> engineView.members().voters().contains(to)).isPresent();
     }
 
     /**

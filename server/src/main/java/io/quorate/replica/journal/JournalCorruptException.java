@@ -75,6 +75,7 @@ public final class JournalCorruptException extends Exception {
         return because("no other voter can repair it: %s", String.join("; ", holes));
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // This layer may import no library.
     private static JournalCorruptException because(String format, Object... facts) {
         return new JournalCorruptException(
                 "journal: " + String.format(Locale.ROOT, format, facts) + ". " + WHAT_TO_DO);

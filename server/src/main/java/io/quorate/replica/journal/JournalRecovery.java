@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -212,12 +211,9 @@ final class JournalRecovery {
     private void recordHole(Segment segment, int offset) {
         groups.markHole(sequence);
         if (holes.size() == HOLES_LISTED_MAX) return;
-        String hole =
-                "journal file %s, offset %s: here is batch %s, and the batches after batch %s are"
-                        + " damaged or missing";
-        holes.add(
-                String.format(
-                        Locale.ROOT, hole, segment.name, offset, reader.sequence(), sequence));
+        String where = "journal file " + segment.name + ", offset " + offset;
+        String lost = "the batches after batch " + sequence + " are damaged or missing";
+        holes.add(where + ": here is batch " + reader.sequence() + ", and " + lost);
     }
 
     private void take(Segment segment, int offset) throws JournalCorruptException {
@@ -275,11 +271,9 @@ final class JournalRecovery {
     }
 
     private JournalCorruptException laterBatchFound(Segment last, long found, int offset) {
-        String what =
-                "batch %s is damaged or missing here, and what is left of batch %s stands"
-                        + " behind it at %s";
-        return JournalCorruptException.at(
-                last.name, last.end, String.format(Locale.ROOT, what, sequence + 1, found, offset));
+        String next = "batch " + (sequence + 1) + " is damaged or missing here";
+        String later = "what is left of batch " + found + " stands behind it at " + offset;
+        return JournalCorruptException.at(last.name, last.end, next + ", and " + later);
     }
 
     private void refuseClosed(Segment last, int offset)

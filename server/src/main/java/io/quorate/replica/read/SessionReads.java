@@ -99,7 +99,7 @@ final class SessionReads {
     /** Serves the waiting reads whose minimum revisions the state has now reached. */
     void serveReached() {
         Floor here = server.position().reached();
-        while (!waiting.isEmpty() && !isAhead(waiting.first(), here)) {
+        while (!waiting.isEmpty() && waiting.first().read().floor().compareTo(here) <= 0) {
             Waiting next = waiting.pollFirst();
             if (here.hasReached(next.read().floor())) {
                 server.serve(next.read().callback(), server.position());
@@ -107,10 +107,6 @@ final class SessionReads {
                 next.read().callback().failed(new Failure.OtherEpoch(next.read().floor(), here));
             }
         }
-    }
-
-    private static boolean isAhead(Waiting waiting, Floor here) {
-        return waiting.read().floor().compareTo(here) > 0;
     }
 
     void expire(long nowNanos) {

@@ -9,7 +9,6 @@ import io.quorate.replica.standby.StandbyMessage.Inspect;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -146,10 +145,10 @@ final class PromotionCoordinator {
     private String whyNoQuorum() {
         var missing = new TreeSet<>(asked);
         missing.removeAll(replies.keySet());
-        String why =
-                "a promotion needs %s and a majority of site %s, and these are down, corrupt,"
-                        + " without disk space or still starting: %s";
-        return String.format(Locale.ROOT, why, context.self, request.site(), NodeId.join(missing));
+        String needed = context.self + " and a majority of site " + request.site();
+        String absent =
+                "down, corrupt, without disk space or still starting: " + NodeId.join(missing);
+        return "a promotion needs " + needed + ", and these are " + absent;
     }
 
     private SortedSet<NodeId> answering() {

@@ -14,7 +14,6 @@ import io.quorate.replica.journal.JournalCorruptException;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 
 /**
@@ -25,10 +24,6 @@ import java.util.SortedMap;
  *     from a lost majority
  */
 public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
-
-    private static final String LOST =
-            "the promotion goes on from entry %s of group %s, which this node's journal has lost:"
-                    + " run --sole-survivor on another member of the site";
 
     /** The node whose log survives in a group, and the last index that is kept. */
     public record Source(NodeId node, long index) {}
@@ -75,7 +70,14 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         else if (committed == source.index + 1) return;
         else if (committed == source.index && found.hole().isEmpty())
             records = ForcedMembership.records(self, engine, found, members, committed + 1);
-        else throw new IOException(String.format(Locale.ROOT, LOST, source.index, group.value()));
+        else
+            throw new IOException(
+                    "the promotion goes on from entry "
+                            + source.index
+                            + " of group "
+                            + group.value()
+                            + ", which this node's journal has lost: run --sole-survivor"
+                            + " on another member of the site");
         journal.write(List.of(new GroupAppend(group, records)));
     }
 }

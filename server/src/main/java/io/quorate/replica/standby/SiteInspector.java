@@ -10,7 +10,6 @@ import io.quorate.core.engine.Members;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -95,8 +94,8 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         missing.removeIf(node -> !context.isIn(site, node));
         missing.removeIf(node -> members.contains(node) && mode(node).equals(active));
         if (!missing.isEmpty()) {
-            String why = "site %s lacks members that are down, frozen or still joining: %s";
-            return Optional.of(String.format(Locale.ROOT, why, site, NodeId.join(missing)));
+            String why = "members that are down, frozen or still joining: " + NodeId.join(missing);
+            return Optional.of("site " + site + " lacks " + why);
         }
         if (members.isEmpty())
             return context.whyNoSite(site)
@@ -114,8 +113,8 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
                 if (lag.filter(millis -> millis <= lagMillisMax).isPresent()) continue;
                 String keyspace = StandbyStatus.keyspaceOf(context.host.directory(), group.id());
                 String time = lag.map(millis -> millis / 1_000 + " s").orElse("an unknown time");
-                String why = "%s lags in keyspace %s by %s: wait until it has caught up";
-                return Optional.of(String.format(Locale.ROOT, why, node, keyspace, time));
+                String why = node + " lags in keyspace " + keyspace + " by " + time;
+                return Optional.of(why + ": wait until it has caught up");
             }
         }
         return Optional.empty();
@@ -127,11 +126,9 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
             Ring ring = location.ring().get();
             int copies = ring.target().map(Ring.Target::settings).orElse(ring.settings()).copies();
             if (copies <= size) continue;
-            String why =
-                    "keyspace %s has %s copies, and site %s lacks members for them: add some, or"
-                            + " alter the keyspace";
-            return Optional.of(
-                    String.format(Locale.ROOT, why, location.keyspace().name(), copies, site));
+            String needs = "keyspace " + location.keyspace().name() + " has " + copies + " copies";
+            String why = needs + ", and site " + site + " lacks members for them";
+            return Optional.of(why + ": add some, or alter the keyspace");
         }
         return Optional.empty();
     }

@@ -6,7 +6,6 @@ import io.quorate.core.placement.Sites;
 import io.quorate.replica.api.Failure;
 
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -110,10 +109,9 @@ final class SiteMonitor {
 
         /** Why this node is fenced once the lease has expired. */
         Failure.Fenced expiry() {
-            String why =
-                    "has stopped, because no majority of site %s has answered it within the"
-                            + " standby timeout";
-            return new Failure.Fenced(String.format(Locale.ROOT, why, site));
+            String why = "no majority of site " + site + " has answered it";
+            return new Failure.Fenced(
+                    "has stopped, because " + why + " within the standby timeout");
         }
     }
 

@@ -17,7 +17,6 @@ import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.node.Mailboxes;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -34,8 +33,6 @@ public final class StandbyDriver {
 
     /** Ticks per heartbeat period. Each tick repeats promotion requests and checks the relays. */
     private static final int TICKS_PER_PERIOD = 5;
-
-    private static final String FROZEN = "is frozen until 'kvctl standby promote %s' is complete";
 
     private final StandbyContext context;
     private final StandbyHost host;
@@ -123,9 +120,11 @@ public final class StandbyDriver {
     }
 
     private Optional<String> isolation() {
+        String name = context.config.site();
         return switch (acceptor.mode()) {
             case ACTIVE -> Optional.empty();
-            case FROZEN -> Optional.of(String.format(Locale.ROOT, FROZEN, context.config.site()));
+            case FROZEN ->
+                    Optional.of("is frozen until 'kvctl standby promote " + name + "' is complete");
             case FENCED ->
                     Optional.of(
                             "is fenced, because "
@@ -345,9 +344,8 @@ public final class StandbyDriver {
         SortedSet<NodeId> members = context.sites().members(name);
         if (members.isEmpty()) return context.whyNoSite(name);
         if (!members.contains(context.self)) {
-            String why = "%s is not in site %s: ask one of %s";
-            return Optional.of(
-                    String.format(Locale.ROOT, why, context.self, name, NodeId.join(members)));
+            String others = NodeId.join(members);
+            return Optional.of(context.self + " is not in site " + name + ": ask one of " + others);
         }
         if (isActive && context.votersOutside(name).isEmpty())
             return Optional.of("site " + name + " is the primary site already");

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -82,9 +81,8 @@ final class Checkpoints {
     private static List<SnapshotFile> files(Disk directory) throws IOException {
         List<Disk.Name> names = directory.list().stream().filter(Disk.Name::isFile).toList();
         if (names.size() > Manifest.FILES_MAX) {
-            String what = "the store has %s files, and a snapshot at most %s";
-            throw new IOException(
-                    String.format(Locale.ROOT, what, names.size(), Manifest.FILES_MAX));
+            String found = "the store has " + names.size() + " files";
+            throw new IOException(found + ", and a snapshot at most " + Manifest.FILES_MAX);
         }
         List<SnapshotFile> files = new ArrayList<>();
         for (Disk.Name name : names) {
