@@ -159,7 +159,6 @@ public final class AccessControl {
 
     /** Verifies a token that is new to this node, and caches it for {@link #isUnauthenticated}. */
     public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
-
         RemoteEnd remote = RemoteEnd.of(call);
         authenticator.read(
                 authorization, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());

@@ -180,7 +180,6 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     private boolean mayRun(int keyspace, TxnOperation operation) {
         TxnPut put = operation.getPut();
-
         TxnRead read = operation.getRead();
         return switch (operation.getOperationCase()) {
             case PUT -> mayPut(keyspace, put.getKey(), put.getLease(), put.getReturnPrevious());

@@ -63,7 +63,6 @@ public final class GrpcPeers implements Outbox {
     private final PeerDirectory directory;
     private final Handshake handshake;
     private final LostDiskGuard lostDiskGuard;
-
     private final IntSupplier clusterVersion;
     private final SortedMap<NodeId, String> movedTo;
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
@@ -103,7 +102,6 @@ public final class GrpcPeers implements Outbox {
         this.self = self;
         this.codec = codec;
         this.lostDiskGuard = lostDiskGuard;
-
         this.movedTo = movedTo;
         this.moves = new AddressChanges(mailbox);
         this.clusterVersion = clusterVersion;

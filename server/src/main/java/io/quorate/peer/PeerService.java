@@ -39,7 +39,6 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private final GrpcPeers peers;
     private final Handshake handshake;
-
     private final PeerDirectory directory;
     private final Mailboxes mailboxes;
     private final Map<NodeId, Inbound> open = new TreeMap<>();
@@ -48,7 +47,6 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     public PeerService(GrpcPeers peers, Mailboxes mailboxes) {
         this.peers = peers;
         this.handshake = peers.handshake();
-
         this.directory = peers.directory();
         this.mailboxes = mailboxes;
     }

@@ -20,7 +20,6 @@ import java.util.function.IntSupplier;
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
     private final WriteSubmitter writes;
-
     private final IntSupplier clusterVersion;
 
     HistoryService(WriteSubmitter writes, IntSupplier clusterVersion) {

@@ -21,7 +21,6 @@ final class RingServices implements GroupCalls {
     private final List<BindableService> services;
 
     RingServices(ServiceContext node, ServedRing ring, SnapshotSource snapshots) {
-
         var headers =
                 new ResponseHeaders(
                         node.links().self(), ring.id(), node.localGroups()::directory, ring::epoch);

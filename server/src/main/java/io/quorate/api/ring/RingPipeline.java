@@ -34,7 +34,6 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     private final RingKvService service;
     private final ServerCallStreamObserver<PipelineResponse> call;
-
     private final Permit permit = Permit.ofCall();
     private final CallMeter meter = CallMeter.ofCall();
     private final List<Result> results = new ArrayList<>();
@@ -43,7 +42,6 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
     private long begunNanos;
     private long requestBytes;
     private int unanswered;
-
     private long resultBytes;
 
     /** Sets up the stream, and requests its one batch from the client. */

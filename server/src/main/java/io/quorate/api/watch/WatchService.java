@@ -73,7 +73,6 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
 
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> responses) {
-
         ReadLevel level = ReadLevel.of(request.getContext(), group.headers());
         if (level instanceof ReadLevel.AtRevision) {
             throw GrpcErrors.invalid(
