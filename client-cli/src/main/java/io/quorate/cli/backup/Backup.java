@@ -87,12 +87,7 @@ final class Backup {
         return saved;
     }
 
-    /** Whether every snapshot has all writes that were acknowledged before the backup began. */
-    boolean isUpToDate() {
-        return doubts.isEmpty();
-    }
-
-    /** For each keyspace that may lack acknowledged writes, the reason. */
+    /** For each keyspace that may lack acknowledged writes, the reason; empty if none may. */
     List<String> doubts() {
         return doubts;
     }

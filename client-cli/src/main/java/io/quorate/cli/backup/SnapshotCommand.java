@@ -164,10 +164,11 @@ public final class SnapshotCommand extends Subcommand {
             throw new IOException(FileErrors.message(failed) + result, failed);
         }
         if (temp.isPresent()) fsyncDirectory();
-        String report = report(backup.saved(), "saved", Optional.of(backup.isUpToDate()));
+        boolean isUpToDate = backup.doubts().isEmpty();
+        String report = report(backup.saved(), "saved", Optional.of(isUpToDate));
         if (isStream()) streams.err().println(report);
         else streams.line(report);
-        if (!backup.isUpToDate()) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
+        if (!isUpToDate) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
         String warning = "kvctl snapshot: the backup has only parts of some transactions: ";
         backup.whyTorn().ifPresent(why -> streams.err().println(warning + why + "."));
         printDoubts(backup, streams);

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One client for each member, so that reads test all members. A member that fails a read is skipped
@@ -30,7 +29,7 @@ final class MemberClients implements AutoCloseable {
     static final class Member {
 
         private final KvClient.Builder opener;
-        private final AtomicLong backoffUntil;
+        private volatile long backoffUntilNanos = System.nanoTime();
 
         /** All clients so far. A replaced client stays open: it may have calls in flight. */
         private final List<KvClient> opened = new ArrayList<>();
@@ -40,9 +39,8 @@ final class MemberClients implements AutoCloseable {
         /** The id of the member that first answered the current client; empty until then. */
         private String node;
 
-        private Member(KvClient.Builder opener, long nowNanos) {
+        private Member(KvClient.Builder opener) {
             this.opener = opener;
-            this.backoffUntil = new AtomicLong(nowNanos);
             open();
         }
 
@@ -81,12 +79,8 @@ final class MemberClients implements AutoCloseable {
         }
 
         /** Records a failed read, so that {@link #pick} skips this member for a while. */
-        void failed(long nowNanos) {
-            backoffUntil.set(nowNanos + BACKOFF_NANOS);
-        }
-
-        private boolean isBackingOff(long nowNanos) {
-            return nowNanos - backoffUntil.get() < 0;
+        void failed() {
+            backoffUntilNanos = System.nanoTime() + BACKOFF_NANOS;
         }
     }
 
@@ -95,7 +89,7 @@ final class MemberClients implements AutoCloseable {
     /**
      * Opens the clients, with the credentials and options of {@code client} but a short timeout.
      */
-    MemberClients(KvClient client, List<String> addresses, long nowNanos) {
+    MemberClients(KvClient client, List<String> addresses) {
         Duration whole = Duration.ofNanos(client.options().timeoutNanos());
         Duration timeout = whole.compareTo(READ_TIMEOUT) < 0 ? whole : READ_TIMEOUT;
         for (String address : addresses) {
@@ -104,7 +98,7 @@ final class MemberClients implements AutoCloseable {
                             .securityOf(client)
                             .endpoints(List.of(address))
                             .options(client.options().withTimeout(timeout));
-            members.add(new Member(one, nowNanos));
+            members.add(new Member(one));
         }
     }
 
@@ -113,10 +107,10 @@ final class MemberClients implements AutoCloseable {
      *
      * @param start the first candidate, which is also used if all have failed
      */
-    Member pick(int start, long nowNanos) {
+    Member pick(int start) {
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get((start + i) % members.size());
-            if (!member.isBackingOff(nowNanos)) return member;
+            if (System.nanoTime() - member.backoffUntilNanos >= 0) return member;
         }
         return members.get(start % members.size());
     }

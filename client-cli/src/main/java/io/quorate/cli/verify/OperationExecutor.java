@@ -19,11 +19,9 @@ import io.quorate.verify.Outcome;
 import io.quorate.verify.Response;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Sends operations to a cluster and returns their outcomes. All keys have one prefix and one lease.
@@ -34,7 +32,7 @@ final class OperationExecutor {
     private final String prefix;
     private final long lease;
     private final ListTransactions lists;
-    private final Map<String, LongAdder> readsByNode = new ConcurrentSkipListMap<>();
+    private final Map<String, Long> readsByNode = new ConcurrentSkipListMap<>();
 
     /** Creates an executor. The keys in the history are without the {@code prefix}. */
     OperationExecutor(String prefix, long lease) {
@@ -45,9 +43,7 @@ final class OperationExecutor {
 
     /** How many reads each member answered. */
     Map<String, Long> readsByNode() {
-        Map<String, Long> reads = new LinkedHashMap<>();
-        readsByNode.forEach((node, count) -> reads.put(node, count.sum()));
-        return reads;
+        return readsByNode;
     }
 
     /** Executes an operation once. A failure is returned as an outcome, not thrown. */
@@ -95,7 +91,7 @@ final class OperationExecutor {
     }
 
     private Outcome read(Response response, Header header) {
-        readsByNode.computeIfAbsent(header.node(), _ -> new LongAdder()).increment();
+        readsByNode.merge(header.node(), 1L, Long::sum);
         return ok(response, header);
     }
 

@@ -119,15 +119,14 @@ final class QuorumWorkloadClient {
 
     private <T> T atAnyMember(
             int replicas, Function<KvClient, T> call, Function<T, Header> header) {
-        MemberClients.Member member =
-                members.pick(random.nextInt(members.size()), System.nanoTime());
+        MemberClients.Member member = members.pick(random.nextInt(members.size()));
         KvClient asked = member.client();
         try {
             T response = call.apply(QuorumWorkloadRun.withQuorum(replicas, asked));
             member.onResponse(asked, header.apply(response).node());
             return response;
         } catch (KvException why) {
-            if (why.reason() == Reason.UNREACHABLE) member.failed(System.nanoTime());
+            if (why.reason() == Reason.UNREACHABLE) member.failed();
             throw why;
         }
     }

@@ -1,15 +1,14 @@
 package io.quorate.cli.verify;
 
 import io.quorate.client.Consistency;
-import io.quorate.client.DoneException;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.NotDoneException;
-import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
+import io.quorate.client.Ring;
 import io.quorate.client.core.Reason;
 import io.quorate.verify.Anomaly;
 import io.quorate.verify.Verdict;
@@ -73,8 +72,8 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     @Override
     public List<Finding> run() {
-        int copies = create(keyspace, QuorumSettings.DEFAULT).ring().orElseThrow().copies();
-        try (var members = new MemberClients(client, settings.addresses(), System.nanoTime())) {
+        try (var members = new MemberClients(client, settings.addresses())) {
+            int copies = createRing(keyspace, QuorumSettings.DEFAULT).copies();
             addDataType("counters", "counters add up", QuorumSettings.Conflict.COUNTER, copies);
             addDataType("sets", "sets merge", QuorumSettings.Conflict.SET, copies);
             runClients((number, random) -> newClient(number, copies, members, random));
@@ -82,8 +81,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
             dataTypes.forEach(its -> findings.addAll(check(its, copies)));
             return findings;
         } finally {
-            delete(keyspace);
-            dataTypes.forEach(its -> delete(its.keyspace));
+            deleteKeyspaces();
         }
     }
 
@@ -94,20 +92,17 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
             String suffix, String promise, QuorumSettings.Conflict type, int copies) {
         String name = keyspace + "-" + suffix;
         try {
-            create(name, QuorumSettings.DEFAULT.withCopies(copies).with(type));
+            createRing(name, QuorumSettings.DEFAULT.withCopies(copies).with(type));
             dataTypes.add(new DataType(name, promise, new DataTypeWorkload(type, "k")));
         } catch (NotDoneException why) {
             if (why.reason() != Reason.UNSUPPORTED) throw why;
         }
     }
 
-    private Keyspace create(String name, QuorumSettings ring) {
-        try {
-            return client.keyspaces().createQuorum(name, KeyspaceLimits.NONE, ring).keyspace();
-        } catch (OutcomeUnknownException | DoneException mayExist) {
-            delete(name);
-            throw mayExist;
-        }
+    private Ring createRing(String name, QuorumSettings ring) {
+        var keyspaces = client.keyspaces();
+        Keyspace made = create(name, () -> keyspaces.createQuorum(name, KeyspaceLimits.NONE, ring));
+        return made.ring().orElseThrow();
     }
 
     private Runnable newClient(

@@ -2,9 +2,7 @@ package io.quorate.cli.verify;
 
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
-import io.quorate.client.NotDoneException;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -31,27 +29,20 @@ final class TxnWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     @Override
     public List<Finding> run() {
-        List<String> made = new ArrayList<>();
         try {
             for (int i = 0; i < keyspaces.size(); i++)
-                create(keyspaces.get(i), ENGINES.get(i), made);
+                createGroup(keyspaces.get(i), ENGINES.get(i));
             var workload = new TxnWorkload(keyspaces, "", settings.keys());
             workload.accounts().open(client.exactlyOnce());
             load(workload);
             return workload.check(client);
         } finally {
-            made.forEach(this::delete);
+            deleteKeyspaces();
         }
     }
 
-    private void create(String keyspace, String engine, List<String> made) {
-        made.add(keyspace);
-        try {
-            client.keyspaces().createInNewGroup(keyspace, KeyspaceLimits.NONE, engine);
-        } catch (NotDoneException notMade) {
-            made.remove(keyspace);
-            throw notMade;
-        }
+    private void createGroup(String name, String engine) {
+        create(name, () -> client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE, engine));
     }
 
     /** Runs the clients. Every second one uses exactly-once writes. */

@@ -136,12 +136,9 @@ record VerifyReport(
             shown.put(named.id(), named);
             if (!(named.outcome() instanceof Outcome.Ok(Response.Found found, _))) continue;
             List<Operation> writes = writesOf(named.invocation().onlyKey().orElse(""));
+            Optional<String> value = Optional.of(found.value());
             writes.stream()
-                    .filter(
-                            write ->
-                                    write.invocation()
-                                            .writtenValue()
-                                            .equals(Optional.of(found.value())))
+                    .filter(write -> write.invocation().writtenValue().equals(value))
                     .findFirst()
                     .ifPresent(write -> shown.put(write.id(), write));
             writes.stream()

@@ -1,7 +1,10 @@
 package io.quorate.cli.verify;
 
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
 
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * What all workloads of {@code kvctl verify} share: concurrent clients that run until the time is
@@ -41,6 +45,7 @@ public abstract class WorkloadDriver<R> {
     final Map<String, KvException> leftBehind = new TreeMap<>();
     private final AtomicLong failures = new AtomicLong();
 
+    private final List<String> createdKeyspaces = new ArrayList<>();
     private volatile boolean isStopped;
 
     WorkloadDriver(KvClient client, WorkloadRun.Settings settings) {
@@ -112,12 +117,27 @@ public abstract class WorkloadDriver<R> {
         LockSupport.parkNanos(PAUSE_NANOS);
     }
 
-    /** Deletes a keyspace if it exists, or adds it to {@link #leftBehind()}. */
-    final void delete(String keyspace) {
+    /**
+     * Creates a keyspace, which {@link #deleteKeyspaces} deletes even if the outcome is unknown.
+     */
+    final Keyspace create(String keyspace, Supplier<KeyspaceResult> request) {
+        createdKeyspaces.add(keyspace);
         try {
-            client.keyspaces().delete(keyspace);
-        } catch (KvException why) {
-            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind.put(keyspace, why);
+            return request.get().keyspace();
+        } catch (NotDoneException notCreated) {
+            createdKeyspaces.remove(keyspace);
+            throw notCreated;
+        }
+    }
+
+    /** Deletes the keyspaces of this run. If that fails, adds them to {@link #leftBehind()}. */
+    final void deleteKeyspaces() {
+        for (String keyspace : createdKeyspaces) {
+            try {
+                client.keyspaces().delete(keyspace);
+            } catch (KvException why) {
+                if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind.put(keyspace, why);
+            }
         }
     }
 }

@@ -139,7 +139,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     @Override
     public History run() {
         long lease = grantLease();
-        try (var members = new MemberClients(client, settings.addresses(), System.nanoTime())) {
+        try (var members = new MemberClients(client, settings.addresses())) {
             var executor = new OperationExecutor(settings.prefix(), lease);
             load(members, executor);
             hasReadLast = read(client, OperationGenerator.last(settings.keys(), lists), executor);
@@ -268,7 +268,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         }
 
         private Outcome readAtAnyMember(Invocation read) {
-            var member = members.pick(generator.below(members.size()), System.nanoTime());
+            var member = members.pick(generator.below(members.size()));
             Outcome outcome =
                     switch (read.readLevel().orElseThrow()) {
                         case LINEARIZABLE ->
@@ -276,7 +276,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
                         case EVENTUAL -> withoutSession(member.at(Consistency.EVENTUAL), read);
                         case SESSION -> inSession(member.client(), read);
                     };
-            if (outcome instanceof Outcome.Fail) member.failed(System.nanoTime());
+            if (outcome instanceof Outcome.Fail) member.failed();
             return outcome;
         }
 

@@ -50,9 +50,9 @@ final class QuorumWorkloadRunTest {
 
     /** The second member does not take writes, so its client goes on to the first. */
     private final MemberClients members =
-            new MemberClients(client, List.of(cluster.member(2).address()), 0);
+            new MemberClients(client, List.of(cluster.member(2).address()));
 
-    private final MemberClients.Member second = members.pick(0, 0);
+    private final MemberClients.Member second = members.pick(0);
 
     @AfterEach
     void stop() {
