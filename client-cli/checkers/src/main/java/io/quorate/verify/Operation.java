@@ -44,7 +44,7 @@ public record Operation(
         }
     }
 
-    /** An operation that began at an event of the history, and has not ended. */
+    /** Creates an operation that is still in flight, and so has an unknown outcome. */
     static Operation begun(
             int id,
             int client,
@@ -58,7 +58,7 @@ public record Operation(
                 id, client, session, sequence, invocation, event, NEVER, nanos, NEVER, unknown);
     }
 
-    /** This operation with the outcome that its client saw at an event of the history. */
+    /** A copy of this operation that has ended, at position {@code event} of the history. */
     Operation ended(long event, long nanos, Outcome seen) {
         long end = seen instanceof Outcome.Unknown ? NEVER : event;
         return new Operation(

@@ -35,7 +35,7 @@ final class Lineage {
                 .filter(put -> put.begunNanos() <= read.endedNanos());
     }
 
-    /** The values that an operation showed or stored. */
+    /** The values that a read returned, or the value that a put stored. */
     BitSet live(Access access) {
         return switch (access.kind()) {
             case GET -> setOf(access.seen());
@@ -44,7 +44,7 @@ final class Lineage {
         };
     }
 
-    /** The values that are known to be replaced once this operation has been seen. */
+    /** The values that an operation proves to be overwritten, directly or through other puts. */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());
         for (String value : access.seen()) gone.or(ancestors.getOrDefault(value, gone));

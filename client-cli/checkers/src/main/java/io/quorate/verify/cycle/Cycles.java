@@ -24,10 +24,10 @@ import java.util.TreeMap;
  */
 final class Cycles {
 
-    /** How many cycles of a kind to report, one for each component. */
+    /** The most cycles to report for one kind of anomaly. */
     private static final int OF_A_KIND_MAX = 5;
 
-    /** How many dependencies of one component to try as the beginning of a cycle. */
+    /** Bounds the search for a short cycle: the most edges of a component to start it from. */
     private static final int STARTS_MAX = 2_000;
 
     private final Graph graph;
@@ -103,26 +103,19 @@ final class Cycles {
             int from, int to, Set<Integer> members, Set<Kind> kinds) {
         Map<Integer, Dependency> reachedBy = new HashMap<>();
         Deque<Integer> queue = new ArrayDeque<>(List.of(from));
-        while (!queue.isEmpty()) {
+        while (!queue.isEmpty() && !reachedBy.containsKey(to)) {
             int at = queue.remove();
             for (Dependency next : graph.from(at, kinds)) {
                 boolean isNew = next.to() != from && !reachedBy.containsKey(next.to());
                 if (!isNew || !members.contains(next.to())) continue;
                 reachedBy.put(next.to(), next);
-                if (next.to() == to) return Optional.of(backtrack(from, to, reachedBy));
                 queue.add(next.to());
             }
         }
-        return Optional.empty();
-    }
-
-    private static List<Dependency> backtrack(
-            int from, int to, Map<Integer, Dependency> reachedBy) {
+        if (!reachedBy.containsKey(to)) return Optional.empty();
         List<Dependency> path = new ArrayList<>();
-        for (int at = to; at != from; at = path.getFirst().from()) {
-            path.addFirst(reachedBy.get(at));
-        }
-        return path;
+        for (int at = to; at != from; at = path.getFirst().from()) path.addFirst(reachedBy.get(at));
+        return Optional.of(path);
     }
 
     private Anomaly explain(String name, List<Dependency> cycle) {

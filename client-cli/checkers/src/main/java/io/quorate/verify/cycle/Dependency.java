@@ -1,23 +1,21 @@
 package io.quorate.verify.cycle;
 
 /**
- * The reason why one transaction comes before another.
+ * An edge of the dependency graph: the transaction {@code from} must come before {@code to}.
  *
- * @param from the number of the first
- * @param to the number of the second
- * @param why the reason in words
+ * @param why the reason, for the explanation of an anomaly
  */
 record Dependency(int from, int to, Kind kind, String why) {
 
     /** Adya's kinds of dependency, plus real-time order. */
     enum Kind {
-        /** The second wrote the version after the first's. */
+        /** {@code to} wrote the version that follows the one which {@code from} wrote. */
         WRITE_WRITE,
-        /** The second read what the first wrote. */
+        /** {@code to} read what {@code from} wrote. */
         WRITE_READ,
-        /** The first read the version before the one that the second wrote. */
+        /** {@code from} read a version that {@code to} then replaced. */
         READ_WRITE,
-        /** The first completed before the second began. */
+        /** {@code from} completed before {@code to} began. */
         REAL_TIME
     }
 }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -88,17 +89,13 @@ public final class SetCheck {
                 anomalies.add(new Anomaly("never added", why, reader));
             }
         }
-        adds.forEach((element, add) -> missed(element, add, reads, returned, anomalies));
+        adds.forEach((name, add) -> missed(name, add, reads, returned).ifPresent(anomalies::add));
         return Verdict.of(adds.size(), anomalies);
     }
 
-    private static void missed(
-            Element element,
-            Operation add,
-            List<Read> reads,
-            List<Set<String>> returned,
-            List<Anomaly> anomalies) {
-        if (!add.isOk()) return;
+    private static Optional<Anomaly> missed(
+            Element element, Operation add, List<Read> reads, List<Set<String>> returned) {
+        if (!add.isOk()) return Optional.empty();
         List<Operation> missing = new ArrayList<>();
         boolean isInLastRead = false;
         for (int i = 0; i < reads.size(); i++) {
@@ -107,9 +104,9 @@ public final class SetCheck {
             isInLastRead = returned.get(i).contains(element.name());
             if (!isInLastRead) missing.add(read.operation());
         }
-        if (missing.isEmpty()) return;
+        if (missing.isEmpty()) return Optional.empty();
         String why = element.name() + " was acknowledged and then not shown";
         List<Operation> proof = List.of(add, missing.getLast());
-        anomalies.add(new Anomaly(isInLastRead ? "stale" : "lost", why, proof));
+        return Optional.of(new Anomaly(isInLastRead ? "stale" : "lost", why, proof));
     }
 }

@@ -15,22 +15,14 @@ import java.util.Set;
  * linearizability. The explanation shows this response, the tail of a linearization of the
  * operations that completed before it, and the operations that were concurrent with it.
  */
-final class Explanation {
+record Explanation(
+        String key, Linearizability.Models models, List<Operation> operations, long stepsMax) {
 
     /** The most concurrent operations to show beside the one that breaks linearizability. */
     private static final int UNDER_WAY_MAX = 20;
 
-    private final String key;
-    private final Linearizability.Models models;
-    private final List<Operation> operations;
-    private final long stepsMax;
-
-    Explanation(
-            String key, Linearizability.Models models, List<Operation> operations, long stepsMax) {
-        this.key = key;
-        this.models = models;
-        this.operations = operations.stream().filter(operation -> !operation.isFail()).toList();
-        this.stepsMax = stepsMax;
+    Explanation {
+        operations = operations.stream().filter(operation -> !operation.isFail()).toList();
     }
 
     Anomaly anomaly() {

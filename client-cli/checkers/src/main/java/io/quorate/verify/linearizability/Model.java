@@ -24,15 +24,18 @@ public interface Model<S> {
      */
     Optional<S> step(S state, Operation operation);
 
-    /** The name of a state that occurs at most once; empty if the state may occur again. */
+    /**
+     * A unique name for a state that the object enters at most once, such as a value that only one
+     * put stores; empty if the state may recur. Names only speed up the search.
+     */
     Optional<String> name(S state);
 
     /** The {@link #name} of the only state in which an operation can have had its response. */
     Optional<String> nameNeeded(Operation operation);
 
     /**
-     * The operation's mark: the value by which responses show that it took effect. Empty if they
-     * cannot show that.
+     * A write's mark: the value by which later responses show that it took effect, such as the
+     * element of an append. Empty if responses cannot show that.
      */
     Optional<String> mark(Operation operation);
 

@@ -31,7 +31,9 @@ final class PlacedSet {
         while (used > 0 && bits[used - 1] == 0) used--;
     }
 
-    /** The compact form of the set. Its first word holds the length, so it is unambiguous. */
+    /**
+     * The set as an array to hash and compare. The first word counts the words kept and omitted.
+     */
     long[] words() {
         int length = Math.max(0, used - full);
         long[] words = new long[length + 1];

@@ -3,19 +3,15 @@ package io.quorate.verify.linearizability;
 import io.quorate.verify.Operation;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 
 /**
- * The operations of one key that the search must linearize.
+ * The operations of one key that the search must linearize, each list ordered by invocation.
  *
- * @param bound operations that take effect between invocation and response; ordered by invocation
- * @param open operations that take effect at any time after their invocation, or never; ordered by
- *     invocation
+ * @param bound the completed operations, which take effect between invocation and response
+ * @param open the writes with an unknown outcome, which take effect any time later, or never
  */
 record Problem(List<Operation> bound, List<Operation> open) {
 
@@ -32,24 +28,13 @@ record Problem(List<Operation> bound, List<Operation> open) {
             else if (operation.mayHaveWritten()) open.add(operation);
         }
         if (!open.isEmpty() && model.isUnseenWithoutTrace(operations)) {
-            Set<String> unseen = unseen(model, operations, bound);
-            open.removeIf(operation -> model.mark(operation).filter(unseen::contains).isPresent());
+            // For each mark (written value) that no response shows, how many operations write it.
+            Map<String, Integer> writers = new HashMap<>();
+            for (Operation operation : operations)
+                model.mark(operation).ifPresent(mark -> writers.merge(mark, 1, Integer::sum));
+            for (Operation operation : bound) model.marksSeen(operation).forEach(writers::remove);
+            open.removeIf(write -> model.mark(write).map(writers::get).orElse(0) == 1);
         }
         return new Problem(bound, open);
-    }
-
-    /** The marks (written values) that only one operation writes, and that no response shows. */
-    private static Set<String> unseen(
-            Model<?> model, List<Operation> operations, List<Operation> done) {
-        Map<String, Integer> writers = new TreeMap<>();
-        Set<String> unseen = new HashSet<>();
-        for (Operation operation : operations) {
-            Optional<String> mark = model.mark(operation);
-            mark.ifPresent(found -> writers.merge(found, 1, Integer::sum));
-            if (operation.isUnknown()) mark.ifPresent(unseen::add);
-        }
-        unseen.removeIf(mark -> writers.get(mark) > 1);
-        for (Operation operation : done) model.marksSeen(operation).forEach(unseen::remove);
-        return unseen;
     }
 }

@@ -57,17 +57,15 @@ final class Placement {
     /** The puts with an unknown outcome whose key and value no other operation stores. */
     private static Map<Stored, Operation> unknownPuts(History history) {
         Map<Stored, Operation> unknown = new HashMap<>();
-        Set<Stored> once = new HashSet<>();
-        Set<Stored> twice = new HashSet<>();
+        Set<Stored> seen = new HashSet<>();
         for (Operation operation : history.operations()) {
             for (Invocation step : operation.invocation().steps()) {
                 if (step.writtenValue().isEmpty()) continue;
                 var stored = new Stored(step.onlyKey().orElseThrow(), step.writtenValue().get());
-                if (!once.add(stored)) twice.add(stored);
-                if (operation.isUnknown()) unknown.put(stored, operation);
+                if (!seen.add(stored)) unknown.remove(stored);
+                else if (operation.isUnknown()) unknown.put(stored, operation);
             }
         }
-        unknown.keySet().removeAll(twice);
         return unknown;
     }
 

@@ -268,14 +268,9 @@ final class Replay {
     }
 
     private void applyValue(Invocation write, String key) {
-        boolean takesEffect =
-                switch (write) {
-                    case Invocation.Put put -> put.key().equals(key);
-                    case Invocation.Delete delete -> delete.key().equals(key);
-                    case Invocation.PutIf putIf ->
-                            putIf.key().equals(key) && rows.mayHold(key, putIf.condition());
-                    default -> false;
-                };
-        if (takesEffect) rows.apply(write, 0);
+        if (!write.onlyKey().equals(Optional.of(key))) return;
+        if (write instanceof Invocation.PutIf put && !rows.mayHold(key, put.condition())) return;
+        if (write instanceof Invocation.Delete || write.writtenValue().isPresent())
+            rows.apply(write, 0);
     }
 }

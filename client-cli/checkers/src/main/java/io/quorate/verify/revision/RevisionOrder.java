@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  */
 public final class RevisionOrder {
 
-    /** How many anomalies to report: the first few explain the others. */
+    /** The most anomalies to report. Later ones usually follow from the first few. */
     public static final int ANOMALIES_MAX = 20;
 
     private RevisionOrder() {}
