@@ -94,7 +94,7 @@ public record Address(String host, int port) {
         return host.indexOf(':') >= 0;
     }
 
-    /** Whether the host is an IP address that means the same on every machine. */
+    /** Whether the host is an IP address, not a name, and has no IPv6 zone such as %eth0. */
     public boolean isLiteral() {
         return isSix() ? host.indexOf('%') < 0 : AddressSyntax.isNumeric(host);
     }
@@ -105,7 +105,7 @@ public record Address(String host, int port) {
         return isLiteral() && IpLiteral.parse(host).isLoopbackAddress();
     }
 
-    /** Whether this stands for every interface of the machine, so that nobody can connect to it. */
+    /** Whether the host is 0.0.0.0 or ::, which a listener can bind but a client cannot dial. */
     public boolean isWildcard() {
         return host.equals("0.0.0.0") || canonicalHost().equals("0:0:0:0:0:0:0:0");
     }

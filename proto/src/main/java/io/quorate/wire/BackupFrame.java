@@ -31,7 +31,7 @@ public final class BackupFrame {
     private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION_ONE_GROUP = 1;
 
-    /** The size of the random name with which the list of groups begins. */
+    /** The size of the random id that precedes the list of groups in the header. */
     private static final int NAME_BYTES = 16;
 
     /** The limit on a manifest or group list when reading; above the largest real manifest. */
@@ -78,7 +78,7 @@ public final class BackupFrame {
         writeWithHash(out, new byte[0]);
     }
 
-    /** Makes the exceptions for a file that is not a whole backup, in the words of one program. */
+    /** Creates the exceptions for an invalid backup file. kvd and kvctl word them differently. */
     public interface Errors {
 
         /** The exception for a corrupt file. The reason is a clause such as "it is cut short". */
@@ -125,12 +125,12 @@ public final class BackupFrame {
             return groups;
         }
 
-        /** The hash of the list of groups, which names the backup. Version 1 has none. */
+        /** The backup's unique id: the hash of its list of groups. Empty for version 1. */
         public Optional<byte[]> name() {
             return groupList.map(list -> sha256().digest(list));
         }
 
-        /** Begins the next part. The manifest has no bytes if its group ended during the backup. */
+        /** Reads the next group's manifest, which is empty if the group was deleted meanwhile. */
         public byte[] readManifest() throws IOException {
             return readWithHash("manifest");
         }

@@ -3,8 +3,9 @@ package io.quorate.wire;
 import io.grpc.Metadata;
 
 /**
- * The header of a call that names the latest epoch which its client has seen. After a promotion,
- * members of the old site refuse such a call.
+ * The header with the highest epoch that the calling client has seen. The epoch counts a cluster's
+ * disaster recoveries, such as the promotion of a standby site. Members of the old site refuse a
+ * call with a newer epoch.
  */
 public final class EpochHeader {
 
@@ -13,13 +14,13 @@ public final class EpochHeader {
 
     private EpochHeader() {}
 
-    /** Sets the header, unless the epoch is the first. */
+    /** Sets the header. Calls to a cluster in epoch 0, which was never recovered, have none. */
     public static void addTo(Metadata headers, long epoch) {
         headers.discardAll(KEY);
         if (epoch > 0) headers.put(KEY, Long.toString(epoch));
     }
 
-    /** The epoch of a call; 0 if it names none, or no number. */
+    /** The epoch in a call's headers; 0 if the header is missing or not a number. */
     public static long of(Metadata headers) {
         String text = headers.get(KEY);
         try {

@@ -52,14 +52,14 @@ final class PrivateKeys {
             PrivateKey key =
                     KeyFactory.getInstance(pair.getAlgorithm())
                             .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-            if (fits(key, pair)) return key;
+            if (matches(key, pair)) return key;
         } catch (GeneralSecurityException | IllegalArgumentException cause) {
             throw file.problem(mismatch + ": it is no valid " + pair.getAlgorithm() + " key");
         }
         throw file.problem(mismatch);
     }
 
-    private static boolean fits(PrivateKey key, PublicKey pair) throws GeneralSecurityException {
+    private static boolean matches(PrivateKey key, PublicKey pair) throws GeneralSecurityException {
         var signature = Signature.getInstance(SIGNATURES.get(pair.getAlgorithm()));
         signature.initSign(key);
         signature.update(pair.getEncoded());

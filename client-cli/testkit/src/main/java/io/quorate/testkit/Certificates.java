@@ -19,9 +19,7 @@ final class Certificates implements AutoCloseable {
     private final TemporaryDirectory directory = new TemporaryDirectory();
     private final String ofClients;
 
-    /**
-     * @param ofClients whether members "demand" a client's certificate, or only "ask" for one
-     */
+    /** {@code ofClients} is the value of the flag {@code --client-certs}: "demand" or "ask". */
     Certificates(String ofClients) {
         this.ofClients = ofClients;
     }

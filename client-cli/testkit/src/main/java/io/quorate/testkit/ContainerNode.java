@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A member in a container of Quorate's image. Only this class needs Testcontainers, which creates
- * and removes the container. Kills and restarts go directly to Docker, so that the container keeps
- * its volume.
+ * A member in a container of Quorate's image. Testcontainers, an optional dependency, creates and
+ * removes the container. Kills and restarts go directly to Docker, so that the container keeps its
+ * volume.
  *
  * <p>The ports on loopback are fixed. Docker would choose others at each start, and a member must
  * know its client address before it starts.
@@ -63,7 +63,7 @@ final class ContainerNode extends Node {
         tls.ifPresent(its -> ImageCertificates.copy(its.of(id), container));
     }
 
-    /** Skips the startup check: the cluster waits for all members itself, and shows their logs. */
+    /** Turns off Testcontainers' startup check: {@link MemberWaiter} waits for the members. */
     private static final class NoCheck extends StartupCheckStrategy {
 
         @Override
@@ -72,7 +72,7 @@ final class ContainerNode extends Node {
         }
     }
 
-    /** The members of a new cluster, on a network that ends with the last one. Nothing runs yet. */
+    /** Creates the members of a new cluster. Their network is removed with the last of them. */
     static List<Node> cluster(List<String> ids, String image, Optional<Certificates> tls) {
         tls.ifPresent(its -> ImageCertificates.issue(image, ids, its));
         String cluster =

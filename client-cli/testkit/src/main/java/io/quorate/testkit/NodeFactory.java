@@ -1,6 +1,7 @@
 package io.quorate.testkit;
 
 import io.quorate.testkit.process.EmbeddedRuntime;
+import io.quorate.testkit.process.NodeProcess;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Makes members of the image or the distribution that the user has named, or else in this JVM. */
+/** Chooses how a test cluster's members run: in containers, as processes, or in this JVM. */
 final class NodeFactory {
 
     private static final String ADVICE =
@@ -23,13 +24,14 @@ final class NodeFactory {
     /** Creates the members of a new cluster, and issues their certificates. Nothing runs yet. */
     static List<Node> cluster(int size, Optional<Certificates> tls) {
         List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
-        return setting("quorate.image", "QUORATE_IMAGE")
-                .map(image -> containers(ids, image, tls))
-                .or(
-                        () ->
-                                setting("quorate.home", "QUORATE_HOME")
-                                        .map(home -> processes(ids, home, tls)))
-                .orElseGet(() -> LocalNode.cluster(ids, embedded(), tls));
+        Optional<String> image = setting("quorate.image", "QUORATE_IMAGE");
+        if (image.isPresent()) return containers(ids, image.get(), tls);
+        Optional<String> home = setting("quorate.home", "QUORATE_HOME");
+        if (home.isPresent()) return processes(ids, home.get(), tls);
+        EmbeddedRuntime jvm = embedded();
+        tls.ifPresent(its -> its.issue(jvm, ids));
+        // Only embedded nodes get cheap password hashing: an old distribution may lack the flag.
+        return LocalNode.cluster(ids, jvm::node, List.of("--password-rounds=1000"), tls);
     }
 
     private static List<Node> containers(
@@ -46,10 +48,12 @@ final class NodeFactory {
     private static List<Node> processes(
             List<String> ids, String named, Optional<Certificates> tls) {
         Path home = Path.of(named).toAbsolutePath();
-        if (!Files.isExecutable(home.resolve("bin/kvd"))) {
+        Path kvd = home.resolve("bin/kvd");
+        if (!Files.isExecutable(kvd)) {
             throw new IllegalStateException("There is no bin/kvd in " + home + ". " + ADVICE);
         }
-        return LocalNode.cluster(ids, home, tls);
+        tls.ifPresent(its -> its.issue(home, ids));
+        return LocalNode.cluster(ids, NodeProcess::new, List.of(kvd.toString()), tls);
     }
 
     private static EmbeddedRuntime embedded() {

@@ -176,10 +176,7 @@ public final class QuorateCluster implements AutoCloseable {
     private Optional<Integer> leading(List<Node> running) {
         return running.stream()
                 .map(node -> client.statusAsync(node.clientAddress()))
-                .flatMap(
-                        request ->
-                                request.handle((status, failed) -> Stream.ofNullable(status))
-                                        .join())
+                .flatMap(call -> call.handle((status, failed) -> Stream.ofNullable(status)).join())
                 .filter(status -> status.role() == Role.LEADER)
                 .max(Comparator.comparingLong(status -> status.header().term()))
                 .map(leader -> endpoints().indexOf(leader.address()) + 1);

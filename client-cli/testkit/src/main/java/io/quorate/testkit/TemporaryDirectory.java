@@ -14,16 +14,16 @@ final class TemporaryDirectory implements AutoCloseable {
     private static final String DELETE = "rm -rf -- \"$1\" || { sleep 1; rm -rf -- \"$1\"; }";
 
     private final Path path;
-    private final Process transferee;
+    private final Process cleaner;
 
-    /** Makes a directory where this JVM keeps its temporary files. */
+    /** Creates a new directory in this JVM's temporary directory. */
     TemporaryDirectory() {
         try {
             path = Files.createTempDirectory("quorate-test-");
         } catch (IOException cannotMake) {
             throw new UncheckedIOException(cannotMake);
         }
-        transferee = Orphans.atTheEnd(DELETE, path.toString());
+        cleaner = Orphans.atTheEnd(DELETE, path.toString());
     }
 
     Path path() {
@@ -33,10 +33,10 @@ final class TemporaryDirectory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            transferee.getOutputStream().close();
+            cleaner.getOutputStream().close();
         } catch (IOException cannotClose) {
             throw new UncheckedIOException(cannotClose);
         }
-        transferee.onExit().join();
+        cleaner.onExit().join();
     }
 }

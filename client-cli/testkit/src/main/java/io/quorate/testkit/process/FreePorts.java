@@ -27,7 +27,7 @@ public final class FreePorts {
 
     private static final NavigableSet<Integer> TAKEN = new TreeSet<>();
 
-    // The next port to try. It starts from the pid, so that processes likely begin apart.
+    // The next port to try. The first depends on the pid, so that test JVMs rarely compete.
     private static int next = FIRST + (int) (ProcessHandle.current().pid() * 97 % (END - FIRST));
 
     private FreePorts() {}

@@ -108,8 +108,8 @@ public abstract class NodeRunner {
     }
 
     /**
-     * Waits for a condition, while the node runs. It pauses longer after a costly check, up to
-     * {@code pauseMax}, so that the node gets on with its work.
+     * Waits for a condition, and fails if the node exits. After a slow check it pauses longer, up
+     * to {@code pauseMax}, so that the checks leave the node time for its work.
      */
     public void await(
             Duration deadline, Duration pauseMax, String description, BooleanSupplier condition) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 
-/** Tidies up after this JVM, even if it is killed. */
+/** Kills processes and runs cleanup commands when this JVM ends, even if it is killed. */
 public final class Orphans {
 
     private Orphans() {}

@@ -72,7 +72,7 @@ public final class NodeRun {
         return started;
     }
 
-    /** Completes when all is closed, with the failure that has ended the node, if any. */
+    /** Completes once the node has stopped, with the failure that has ended it, if any. */
     public CompletableFuture<Optional<Throwable>> ended() {
         return ended;
     }
