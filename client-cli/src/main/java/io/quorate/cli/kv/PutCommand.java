@@ -2,6 +2,7 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.base.RingWrites;
+import io.quorate.cli.base.WriteBatcher;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;

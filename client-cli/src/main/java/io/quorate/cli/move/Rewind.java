@@ -1,25 +1,23 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.base.WriteBatcher;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.Limits;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Outcome;
-import io.quorate.client.core.Reason;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -27,9 +25,6 @@ import java.util.stream.Stream;
  * earlier revision. Other threads may only call {@link #progress}.
  */
 final class Rewind {
-
-    /** The largest batch, well below the size limit of a transaction. */
-    private static final int BATCH_BYTES_MAX = 512 << 10;
 
     /** What a rewind does with a key that differs between the two revisions. */
     enum Action {
@@ -82,8 +77,6 @@ final class Rewind {
     private final BiConsumer<Action, Bytes> listener;
     private final Map<Action, Long> counts = new EnumMap<>(Action.class);
     private final AtomicLong progress = new AtomicLong();
-    private final List<RewindPlan.Write> batch = new ArrayList<>();
-    private int batchBytes;
     private boolean mayHaveChangedMore;
 
     Rewind(KvClient client, Span span, boolean isDry, BiConsumer<Action, Bytes> listener) {
@@ -99,16 +92,13 @@ final class Rewind {
      * keyspace at its limit can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
-
         try (var freeing = new RewindPlan(temporaryDirectory);
                 var growing = new RewindPlan(temporaryDirectory)) {
             compare(freeing, growing);
             freeing.finish();
             growing.finish();
-            for (RewindPlan plan : List.of(freeing, growing)) {
-                plan.forEach(this::add);
-                flush();
-            }
+            execute(freeing);
+            execute(growing);
         }
     }
 
@@ -150,38 +140,26 @@ final class Rewind {
                 .min(Comparator.naturalOrder());
     }
 
-    private void add(RewindPlan.Write write) {
-        if (batch.size() == Limits.TXN_LIST_MAX || batchBytes + write.bytes() > BATCH_BYTES_MAX)
-            flush();
-        batch.add(write);
-        batchBytes += write.bytes();
-    }
-
-    private void flush() {
-        if (!batch.isEmpty()) send(batch);
-        batch.clear();
-        batchBytes = 0;
-    }
-
-    private void send(List<RewindPlan.Write> planned) {
-        List<Txn.Operation> writes =
-                planned.stream().<Txn.Operation>map(each -> new Txn.Nested(each.txn())).toList();
-        List<TxnResult.Each> results;
+    private void execute(RewindPlan plan) throws IOException {
+        var batcher = new WriteBatcher(client);
         try {
-            results = client.txn(new Txn(List.of(), writes, List.of())).results();
+            plan.forEach(write -> add(write, batcher));
+            batcher.flush();
         } catch (KvException why) {
             mayHaveChangedMore = why.outcome() != Outcome.NOT_DONE;
-            // Split a batch that is too large: the replaced values count toward the limit too.
-            if (why.reason() != Reason.TOO_LARGE || planned.size() == 1) throw why;
-            send(planned.subList(0, planned.size() / 2));
-            send(planned.subList(planned.size() / 2, planned.size()));
-            return;
+            throw why;
         }
-        for (int i = 0; i < results.size(); i++) {
-            boolean isDone = ((TxnResult.Branch) results.get(i)).succeeded();
-            Action action = planned.get(i).value().isPresent() ? Action.PUT : Action.DELETE;
-            done(isDone ? action : Action.CONFLICT, planned.get(i).key());
-        }
+    }
+
+    private void add(RewindPlan.Write write, WriteBatcher batcher) {
+        Bytes key = write.key();
+        Action action = write.value().isPresent() ? Action.PUT : Action.DELETE;
+        Consumer<TxnResult.Each> onResult =
+                result ->
+                        done(
+                                ((TxnResult.Branch) result).succeeded() ? action : Action.CONFLICT,
+                                key);
+        batcher.add(key, write.bytes(), new Txn.Nested(write.txn()), onResult);
     }
 
     private void done(Action action, Bytes key) {

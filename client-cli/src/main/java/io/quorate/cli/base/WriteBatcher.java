@@ -1,4 +1,4 @@
-package io.quorate.cli.kv;
+package io.quorate.cli.base;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Header;
@@ -15,62 +15,71 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Batches any number of puts or deletes, in their order, into as few transactions as the limits
  * allow.
  */
-final class WriteBatcher {
+public final class WriteBatcher {
 
     /** The largest batch, well below the transaction limit. A larger write is sent alone. */
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
+    private record Write(Txn.Operation operation, Consumer<TxnResult.Each> onResult) {}
+
     private final Kv store;
-    private final Map<Bytes, Txn.Operation> batch = new LinkedHashMap<>();
+    private final Map<Bytes, Write> batch = new LinkedHashMap<>();
     private final AtomicLong count = new AtomicLong();
     private long batchBytes;
     private Optional<Header> last = Optional.empty();
 
-    WriteBatcher(Kv store) {
+    public WriteBatcher(Kv store) {
         this.store = store;
     }
 
-    void put(Txn.Put put) {
-        add(put.key(), put.value().size(), put);
+    public void put(Txn.Put put) {
+        add(put.key(), put.key().size() + put.value().size(), put, _ -> {});
     }
 
-    void delete(Bytes key) {
-        add(key, 0, Txn.delete(Keys.of(key)));
+    public void delete(Bytes key) {
+        add(key, key.size(), Txn.delete(Keys.of(key)), _ -> {});
     }
 
     /** How many keys are stored or deleted so far. May be called from any thread. */
-    long count() {
+    public long count() {
         return count.get();
     }
 
     /** Sends the pending batch. Returns the last transaction's header; empty if there was none. */
-    Optional<Header> flush() {
+    public Optional<Header> flush() {
         if (!batch.isEmpty()) send(List.copyOf(batch.values()));
         batch.clear();
         batchBytes = 0;
         return last;
     }
 
-    private void add(Bytes key, int valueBytes, Txn.Operation write) {
-        int bytes = key.size() + valueBytes;
+    /**
+     * Adds a write of one key, and passes its result to {@code onResult} once its batch is done.
+     */
+    public void add(Bytes key, int bytes, Txn.Operation write, Consumer<TxnResult.Each> onResult) {
+
         boolean isFull =
                 batch.size() == Limits.TXN_LIST_MAX || batchBytes + bytes > BATCH_BYTES_MAX;
         // A transaction cannot change a key twice, so a repeated key starts a new batch.
         if (isFull || batch.containsKey(key)) flush();
-        batch.put(key, write);
+        batch.put(key, new Write(write, onResult));
         batchBytes += bytes;
     }
 
-    private void send(List<Txn.Operation> writes) {
+    private void send(List<Write> writes) {
         try {
-            TxnResult result = store.txn(new Txn(List.of(), writes, List.of()));
+            var operations = writes.stream().map(Write::operation).toList();
+            TxnResult result = store.txn(new Txn(List.of(), operations, List.of()));
             count.addAndGet(changed(result));
             last = Optional.of(result.header());
+            List<TxnResult.Each> results = result.results();
+            for (int i = 0; i < results.size(); i++) writes.get(i).onResult.accept(results.get(i));
         } catch (KvException why) {
             // Split a batch that is too large: the old values count too, and only the cluster knows
             // their size.
@@ -81,7 +90,7 @@ final class WriteBatcher {
     }
 
     /** How many keys a transaction of puts and deletes has changed. */
-    static long changed(TxnResult result) {
+    public static long changed(TxnResult result) {
         return result.results().stream()
                 .mapToLong(each -> each instanceof TxnResult.Deleted some ? some.count() : 1)
                 .sum();
