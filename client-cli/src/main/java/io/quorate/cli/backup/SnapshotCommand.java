@@ -111,18 +111,18 @@ public final class SnapshotCommand extends Subcommand {
             throw usageError("only 'save' takes --up-to-date");
         if (allowsTorn && action == Action.status)
             throw usageError("only 'save' takes --allow-torn");
-        if (action == Action.status) return status(streams);
-        if (!isStream()) return save(client, streams);
+        if (action == Action.status) return status();
+        if (!isStream()) return save(client);
         if (streams.outIsTerminal())
             throw usageError("a backup is not text: send it to a file or a pipe");
-        return save(client, Optional.empty(), streams);
+        return save(client, Optional.empty());
     }
 
     private boolean isStream() {
         return file.toString().equals("-");
     }
 
-    private int save(KvClient client, Streams streams) throws IOException {
+    private int save(KvClient client) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return refuse("FILE_EXISTS", "the file " + file + " exists already");
         }
@@ -134,23 +134,23 @@ public final class SnapshotCommand extends Subcommand {
             throw new IOException(why + "; nothing was saved", nowhere);
         }
         try {
-            return save(client, Optional.of(temp), streams);
+            return save(client, Optional.of(temp));
         } finally {
             Files.deleteIfExists(temp);
         }
     }
 
     /** Writes the backup through the temporary file, or to standard output if there is none. */
-    private int save(KvClient client, Optional<Path> temp, Streams streams) throws IOException {
+    private int save(KvClient client, Optional<Path> temp) throws IOException {
         OnFlaw unconfirmed = wantsUpToDate ? OnFlaw.REFUSE : OnFlaw.SAVE;
         OnFlaw torn = allowsTorn ? OnFlaw.SAVE : OnFlaw.REFUSE;
         var backup = new Backup(client, globals().endpoints(), unconfirmed, torn);
         try {
             if (temp.isPresent()) writeFile(backup, temp.get());
-            else backup.writeTo(streams.out());
+            else backup.writeTo(streams().out());
         } catch (Backup.NotUpToDate refused) {
             printError("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved");
-            printDoubts(backup, streams);
+            printDoubts(backup);
             return ExitCode.NOT_FOUND_OR_REFUSED;
         } catch (Backup.NotWhole refused) {
             String advice = "See 'kvctl transactions list', or use --allow-torn";
@@ -166,21 +166,21 @@ public final class SnapshotCommand extends Subcommand {
         if (temp.isPresent()) fsyncDirectory();
         boolean isUpToDate = backup.doubts().isEmpty();
         String report = report(backup.saved(), "saved", Optional.of(isUpToDate));
-        if (isStream()) streams.err().println(report);
-        else streams.line(report);
-        if (!isUpToDate) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
-        String warning = "kvctl snapshot: the backup has only parts of some transactions: ";
-        backup.whyTorn().ifPresent(why -> streams.err().println(warning + why + "."));
-        printDoubts(backup, streams);
+        if (isStream()) streams().error(report);
+        else streams().line(report);
+        if (!isUpToDate) printNote(NOT_UP_TO_DATE + ".");
+        String warning = "the backup has only parts of some transactions: ";
+        backup.whyTorn().ifPresent(why -> printNote(warning + why + "."));
+        printDoubts(backup);
         return ExitCode.DONE;
     }
 
     /**
      * Prints why writes may be missing, except with JSON, where standard error must be one line.
      */
-    private void printDoubts(Backup backup, Streams streams) {
+    private void printDoubts(Backup backup) {
         if (wantsJson()) return;
-        backup.doubts().forEach(doubt -> streams.err().println("Cause: " + doubt + "."));
+        backup.doubts().forEach(doubt -> streams().error("Cause: " + doubt + "."));
     }
 
     private void writeFile(Backup backup, Path temp) throws IOException {
@@ -200,22 +200,17 @@ public final class SnapshotCommand extends Subcommand {
         }
     }
 
-    private int status(Streams streams) throws IOException {
+    private int status() throws IOException {
         if (!isStream()) FileErrors.checkIsNoDirectory(file);
-        try (InputStream in = isStream() ? streams.in() : Files.newInputStream(file)) {
+        try (InputStream in = isStream() ? streams().in() : Files.newInputStream(file)) {
             var checked = BackupFile.check(new BufferedInputStream(in, 1 << 20));
-            streams.line(report(checked, "sound", Optional.empty()));
+            streams().line(report(checked, "sound", Optional.empty()));
             return ExitCode.DONE;
         } catch (SavedSnapshot.CorruptException why) {
             return refuse("NOT_SOUND", file + ": " + why.getMessage());
         } catch (NoSuchFileException gone) {
             return refuse("NO_FILE", "there is no file " + file);
         }
-    }
-
-    private int refuse(String reason, String why) {
-        printError(reason, why);
-        return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     /**

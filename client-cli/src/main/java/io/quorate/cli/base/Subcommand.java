@@ -1,6 +1,7 @@
 package io.quorate.cli.base;
 
 import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
@@ -96,6 +97,12 @@ public abstract class Subcommand extends KvctlCommand {
     /** Prints an error that kvctl itself has found, and after which nothing was changed. */
     public final void printError(String reason, String why) {
         printError(reason, Outcome.NOT_DONE, why);
+    }
+
+    /** Prints an error after which nothing was changed, and returns the exit code of a refusal. */
+    public final int refuse(String reason, String why) {
+        printError(reason, why);
+        return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     /** Prints an error with the given outcome on standard error, in the requested format. */

@@ -165,12 +165,12 @@ public final class BenchCommand extends Subcommand {
         }
         try {
             return switch (verb) {
-                case put -> measure(target.puts(), streams);
+                case put -> measure(target.puts());
                 case get -> {
-                    int code = noLoad ? ExitCode.DONE : load(target, streams);
-                    yield code == ExitCode.DONE ? measure(target.gets(), streams) : code;
+                    int code = noLoad ? ExitCode.DONE : load(target);
+                    yield code == ExitCode.DONE ? measure(target.gets()) : code;
                 }
-                case load -> load(target, streams);
+                case load -> load(target);
             };
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -186,84 +186,83 @@ public final class BenchCommand extends Subcommand {
     }
 
     /** Puts every key once. Returns the exit code, and says on standard error what failed. */
-    private int load(KvTarget target, Streams streams) throws IOException, InterruptedException {
+    private int load(KvTarget target) throws IOException, InterruptedException {
         int loaders = pipeline ? LOAD_CLIENTS_PIPELINED : LOAD_CLIENTS;
         var loading = new ClosedLoop(target.puts(), Math.min(loaders, keys), keys);
         BenchReport report;
-        try (var _ = ProgressLine.show(streams, "loading", loading::soFar)) {
+        try (var _ = ProgressLine.show(streams(), "loading", loading::soFar)) {
             report = loading.once();
         }
         if (report.errorCount() == 0) {
-            if (verb == Verb.load) print(report, streams);
+            if (verb == Verb.load) print(report);
             return ExitCode.DONE;
         }
-        String failed = "kvctl bench: some keys could not be stored, so nothing was measured: ";
-        streams.err().println(failed + report.errors() + ". See 'kvctl status'.");
+        String failed = "some keys could not be stored, so nothing was measured: ";
+        printNote(failed + report.errors() + ". See 'kvctl status'.");
         return KvTarget.mayHaveStored(report) ? ExitCode.OUTCOME_UNKNOWN : ExitCode.UNREACHABLE;
     }
 
-    private int measure(Target target, Streams streams) throws IOException, InterruptedException {
+    private int measure(Target target) throws IOException, InterruptedException {
         var loop = new ClosedLoop(target, clients, keys);
         interruption().onInterrupt(loop::stop);
         BenchReport report;
-        try (var _ = ProgressLine.show(streams, verb.name(), loop::soFar)) {
+        try (var _ = ProgressLine.show(streams(), verb.name(), loop::soFar)) {
             report = loop.run(TimeUnit.SECONDS.toNanos(warmup), TimeUnit.SECONDS.toNanos(seconds));
         }
-        print(report, streams);
+        print(report);
         if (interruption().isInterrupted()) return Interruption.EXIT_CODE;
         return report.latencies().getTotalCount() == 0 ? ExitCode.UNREACHABLE : ExitCode.DONE;
     }
 
-    private void print(BenchReport report, Streams streams) throws IOException {
+    private void print(BenchReport report) throws IOException {
         if (wantsJson()) {
-            streams.line(json(report));
+            printJson(json -> fields(json, report));
             return;
         }
-        streams.line(
-                String.format(
-                        Locale.ROOT,
-                        "%s: %,.0f a second, %d clients, %d-byte values, %,d keys, %.1f s",
-                        verb,
-                        report.throughput(),
-                        clients,
-                        valueSize,
-                        keys,
-                        report.nanos() / 1e9));
-        streams.line(
-                String.format(
-                        Locale.ROOT,
-                        "milliseconds: p50 %.2f  p90 %.2f  p99 %.2f  p99.9 %.2f  max %.2f",
-                        report.millisAt(50),
-                        report.millisAt(90),
-                        report.millisAt(99),
-                        report.millisAt(99.9),
-                        report.millisAt(100)));
+        streams()
+                .line(
+                        String.format(
+                                Locale.ROOT,
+                                "%s: %,.0f a second, %d clients, %d-byte values, %,d keys, %.1f s",
+                                verb,
+                                report.throughput(),
+                                clients,
+                                valueSize,
+                                keys,
+                                report.nanos() / 1e9));
+        streams()
+                .line(
+                        String.format(
+                                Locale.ROOT,
+                                "milliseconds: p50 %.2f  p90 %.2f  p99 %.2f  p99.9 %.2f  max %.2f",
+                                report.millisAt(50),
+                                report.millisAt(90),
+                                report.millisAt(99),
+                                report.millisAt(99.9),
+                                report.millisAt(100)));
         String byKind = report.errors().isEmpty() ? "" : " " + report.errors();
-        streams.line("errors: " + report.errorCount() + byKind);
+        streams().line("errors: " + report.errorCount() + byKind);
     }
 
-    private String json(BenchReport report) {
-        var json =
-                new Json()
-                        .object()
-                        .field("bench", verb.name())
-                        .field("clients", clients)
-                        .field("value_size", valueSize)
-                        .field("keys", keys)
-                        .field("consistency", globals().level().name())
-                        .field("pipeline", pipeline)
-                        .field("seconds", report.nanos() / 1e9, 3)
-                        .field("operations", report.latencies().getTotalCount())
-                        .field("per_second", report.throughput(), 1)
-                        .object("milliseconds")
-                        .field("p50", report.millisAt(50), 3)
-                        .field("p90", report.millisAt(90), 3)
-                        .field("p99", report.millisAt(99), 3)
-                        .field("p99.9", report.millisAt(99.9), 3)
-                        .field("max", report.millisAt(100), 3)
-                        .end()
-                        .object("errors");
+    private void fields(Json json, BenchReport report) {
+        json.field("bench", verb.name())
+                .field("clients", clients)
+                .field("value_size", valueSize)
+                .field("keys", keys)
+                .field("consistency", globals().level().name())
+                .field("pipeline", pipeline)
+                .field("seconds", report.nanos() / 1e9, 3)
+                .field("operations", report.latencies().getTotalCount())
+                .field("per_second", report.throughput(), 1)
+                .object("milliseconds")
+                .field("p50", report.millisAt(50), 3)
+                .field("p90", report.millisAt(90), 3)
+                .field("p99", report.millisAt(99), 3)
+                .field("p99.9", report.millisAt(99.9), 3)
+                .field("max", report.millisAt(100), 3)
+                .end()
+                .object("errors");
         report.errors().forEach(json::field);
-        return json.end().end().toString();
+        json.end();
     }
 }

@@ -59,8 +59,7 @@ public final class GroupCommand extends CommandGroup {
                 if (group.number() == number) return run(group, client.inGroup(number), streams);
             }
             String why = "there is no consensus group " + name + ". See 'kvctl group list'";
-            printError("NO_GROUP", why);
-            return ExitCode.NOT_FOUND_OR_REFUSED;
+            return refuse("NO_GROUP", why);
         }
     }
 

@@ -58,8 +58,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                     && ring.leaving().isEmpty()
                     && zones.keySet().containsAll(ring.replicas())) continue;
             String why = "the replicas of " + keyspace.name() + " are still changing";
-            printError("CHANGE_IN_PROGRESS", why + "; nothing was changed");
-            return ExitCode.NOT_FOUND_OR_REFUSED;
+            return refuse("CHANGE_IN_PROGRESS", why + "; nothing was changed");
         }
         List<Move> plan = RebalancePlan.of(rings, zones);
         if (!wantsJson()) print(plan, streams);

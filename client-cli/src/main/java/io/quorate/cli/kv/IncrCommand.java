@@ -149,7 +149,6 @@ public final class IncrCommand extends WriteCommand {
     }
 
     private int reject(String reason, String why) {
-        printError(reason, why + "; nothing was changed");
-        return ExitCode.NOT_FOUND_OR_REFUSED;
+        return refuse(reason, why + "; nothing was changed");
     }
 }

@@ -63,52 +63,49 @@ public final class ExportCommand extends MoveCommand {
         if (file.equals(STANDARD_STREAM)) rejectOptions("without a FILE", "--resume");
         var export = new Export(client, keyspace(), prefix());
         try {
-            if (file.equals(STANDARD_STREAM)) print(export, streams);
-            else save(export, streams);
-            if (export.keysWithUnknownTtl() > 0) warnOfUnknownTtls(export, streams);
+            if (file.equals(STANDARD_STREAM)) print(export);
+            else save(export);
+            if (export.keysWithUnknownTtl() > 0) warnOfUnknownTtls(export);
             return ExitCode.DONE;
         } catch (Streams.BrokenStream broken) {
             throw broken;
         } catch (KvException | MoveException | IOException failure) {
-            return failed(streams, failure, Outcome.NOT_DONE, state(failure));
+            return failed(failure, Outcome.NOT_DONE, state(failure));
         }
     }
 
-    private void print(Export export, Streams streams) throws Streams.BrokenStream {
+    private void print(Export export) throws Streams.BrokenStream {
         try {
-            if (streams.outIsTerminal()) {
-                export.write(streams.out());
+            if (streams().outIsTerminal()) {
+                export.write(streams().out());
             } else {
-                try (var _ = ProgressLine.show(streams, "export", export::progress)) {
-                    export.write(streams.out());
+                try (var _ = ProgressLine.show(streams(), "export", export::progress)) {
+                    export.write(streams().out());
                 }
             }
         } catch (IOException broken) {
             throw new Streams.BrokenStream(broken);
         }
-        printToStderr(streams, summary(export));
+        printToStderr(summary(export));
     }
 
-    private void save(Export export, Streams streams) throws IOException {
+    private void save(Export export) throws IOException {
         try (var saved = new ExportFile(file);
-                var _ = ProgressLine.show(streams, "export", export::progress)) {
+                var _ = ProgressLine.show(streams(), "export", export::progress)) {
             if (resumes) saved.resume(export);
             else saved.write(export);
         }
-        streams.line(summary(export));
+        streams().line(summary(export));
     }
 
-    private void warnOfUnknownTtls(Export export, Streams streams) {
+    private void warnOfUnknownTtls(Export export) {
         String warning =
                 "the time to live of "
                         + keys(export.keysWithUnknownTtl())
                         + " is not known, as for leases of other users: export as root, or import"
                         + " with --fallback-ttl";
-        printToStderr(
-                streams,
-                wantsJson()
-                        ? new Json().object().field("warning", warning).end().toString()
-                        : "kvctl export: " + warning + ".");
+        if (wantsJson()) printToStderr(Json.of(json -> json.field("warning", warning)));
+        else printToStderr("kvctl export: " + warning + ".");
     }
 
     private String summary(Export export) {

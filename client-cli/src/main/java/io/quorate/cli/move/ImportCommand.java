@@ -117,10 +117,10 @@ public final class ImportCommand extends MoveCommand {
                 new Import(
                         new ImportPolicy(target.keyspace(), fallbackTtl),
                         prefix(),
-                        (key, why) -> printToStderr(streams, refusal(key, why)),
+                        (key, why) -> printToStderr(refusal(key, why)),
                         this::wasInterrupted);
         List<String> warnings;
-        try (Source source = open(etcd, streams);
+        try (Source source = open(etcd);
                 var _ = ProgressLine.show(streams, "import", run::progress)) {
             warnings =
                     isDry
@@ -128,28 +128,28 @@ public final class ImportCommand extends MoveCommand {
                             : run.run(source, client, target.header(), checkpoint);
         } catch (KvException | MoveException | IOException failure) {
             long stored = isDry ? 0 : run.stats().count(KeyOutcome.STORED);
-            return stopped(streams, failure, stored, run.mayHaveStoredMore());
+            return stopped(failure, stored, run.mayHaveStoredMore());
         }
         if (wantsJson()) streams.line(json(run, warnings));
-        else report(streams, run, warnings);
+        else report(run, warnings);
         return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    private Source open(Optional<EtcdAccess> etcd, Streams streams) throws IOException {
+    private Source open(Optional<EtcdAccess> etcd) throws IOException {
         if (etcd.isPresent()) return new EtcdSource(etcd.get(), prefix(), globals().timeout());
-        Path temporary = streams.temporaryDirectory();
+        Path temporary = streams().temporaryDirectory();
         Path path = file.orElse(STANDARD_STREAM);
         if (path.equals(STANDARD_STREAM)) {
-            return DumpFile.copyOf("standard input", streams.in(), format, temporary);
+            return DumpFile.copyOf("standard input", streams().in(), format, temporary);
         }
         FileErrors.checkIsNoDirectory(path);
         return DumpFile.of(path, format, temporary);
     }
 
-    private int stopped(Streams streams, Exception failure, long stored, boolean mayBeMore) {
+    private int stopped(Exception failure, long stored, boolean mayBeMore) {
         boolean isUnknown = mayBeMore || failure instanceof OutcomeUnknownException;
         if (stored == 0 && !isUnknown)
-            return failed(streams, failure, Outcome.NOT_DONE, "nothing was changed");
+            return failed(failure, Outcome.NOT_DONE, "nothing was changed");
         String state = "kvctl has stored " + (isUnknown ? "at least " : "") + keys(stored);
         boolean isFinal =
                 failure instanceof MoveException why
@@ -159,32 +159,28 @@ public final class ImportCommand extends MoveCommand {
                 checkpoint.isPresent()
                         ? ". Run the command again for the rest"
                         : ". Without --checkpoint, the next run begins with the first key";
-        return failed(streams, failure, Outcome.UNKNOWN, isFinal ? state : state + next);
+        return failed(failure, Outcome.UNKNOWN, isFinal ? state : state + next);
     }
 
     private String refusal(Bytes key, KeyOutcome why) {
-        if (wantsJson()) {
-            var json = new Json().object().field("refused", why.name());
-            return json.field("key", key).end().toString();
-        }
+        if (wantsJson())
+            return Json.of(json -> json.field("refused", why.name()).field("key", key));
         Bytes start =
                 Bytes.wrap(Arrays.copyOf(key.toArray(), Math.min(key.size(), KEY_BYTES_SHOWN)));
         String shown = Text.escaped(start) + (start.size() < key.size() ? "..." : "");
         return "kvctl import: refused '" + shown + "': " + why.description() + ".";
     }
 
-    private void report(Streams streams, Import run, List<String> warnings) throws IOException {
+    private void report(Import run, List<String> warnings) throws IOException {
         ImportStats stats = run.stats();
-        warnings.forEach(warning -> printToStderr(streams, "kvctl import: " + warning + "."));
+        warnings.forEach(warning -> printToStderr("kvctl import: " + warning + "."));
         String amount = keys(stats.count(KeyOutcome.STORED)) + " of " + stats.bytes() + " bytes";
-        streams.line(
-                isDry
-                        ? "would import " + amount
-                        : "imported " + amount + " " + rate(run.progress()));
+        if (isDry) streams().line("would import " + amount);
+        else streams().line("imported " + amount + " " + rate(run.progress()));
         for (KeyOutcome outcome : KeyOutcome.values()) {
             if (outcome == KeyOutcome.STORED || stats.count(outcome) == 0) continue;
             String verb = outcome.isRefusal() ? "refused " : "left out ";
-            streams.line(verb + keys(stats.count(outcome)) + ": " + outcome.description());
+            streams().line(verb + keys(stats.count(outcome)) + ": " + outcome.description());
         }
     }
 

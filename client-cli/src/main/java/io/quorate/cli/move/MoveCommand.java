@@ -8,7 +8,6 @@ import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvException;
 import io.quorate.client.core.LeaderHint;
@@ -45,8 +44,8 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
     }
 
     /** Writes a line to standard error. On a terminal it overwrites the progress line. */
-    static void printToStderr(Streams streams, String line) {
-        streams.err().println((streams.errIsTerminal() ? "\r\u001b[K" : "") + line);
+    final void printToStderr(String line) {
+        streams().error((streams().errIsTerminal() ? "\r\u001b[K" : "") + line);
     }
 
     static String keys(long count) {
@@ -74,12 +73,11 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
      * @param outcome unknown if the cluster has, or may have, a part of the keys
      * @param state how far the command came, and what to do now
      */
-    final int failed(Streams streams, Exception failure, Outcome outcome, String state) {
+    final int failed(Exception failure, Outcome outcome, String state) {
         Cause cause = Cause.of(failure);
         String verb = spec().name();
         String facts = cause.words() + "; " + state;
         printToStderr(
-                streams,
                 wantsJson()
                         ? ErrorMessages.json(verb, cause.reason(), outcome, facts, LeaderHint.NONE)
                         : "kvctl " + verb + ": " + facts + ".");

@@ -71,61 +71,54 @@ public final class RewindCommand extends MoveCommand {
             String why = "the newest revision is " + latest;
             return refuse("FUTURE_REVISION", why + "; nothing was changed");
         }
-        return rewind(client, new Rewind.Span(prefix(), latest, revision), streams);
+        return rewind(client, new Rewind.Span(prefix(), latest, revision));
     }
 
-    private int refuse(String reason, String why) {
-        printError(reason, why);
-        return ExitCode.NOT_FOUND_OR_REFUSED;
-    }
-
-    private int rewind(KvClient client, Rewind.Span span, Streams streams) throws IOException {
-        var run = new Rewind(client, span, isDry, (action, key) -> print(action, key, streams));
+    private int rewind(KvClient client, Rewind.Span span) throws IOException {
+        var run = new Rewind(client, span, isDry, (action, key) -> print(action, key));
         try {
             if (isDry) {
-                run.run(streams.temporaryDirectory());
+                run.run(streams().temporaryDirectory());
             } else {
-                try (var _ = ProgressLine.show(streams, "rewind", run::progress)) {
-                    run.run(streams.temporaryDirectory());
+                try (var _ = ProgressLine.show(streams(), "rewind", run::progress)) {
+                    run.run(streams().temporaryDirectory());
                 }
             }
         } catch (UncheckedIOException broken) {
             throw broken.getCause();
         } catch (KvException why) {
             if (!run.mayHaveChangedKeys())
-                return failed(streams, why, Outcome.NOT_DONE, "nothing was changed");
+                return failed(why, Outcome.NOT_DONE, "nothing was changed");
             String state = "some keys may have changed. Run it again, or rewind to revision ";
-            return failed(streams, why, Outcome.UNKNOWN, state + span.from());
+            return failed(why, Outcome.UNKNOWN, state + span.from());
         }
-        streams.line(wantsJson() ? json(run, span) : summary(run, span));
+        print(summary(run, span), json -> fields(json, run, span));
         return run.count(Action.CONFLICT) == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     /** Prints what happens to a key. A real run prints only skipped keys, on standard error. */
-    private void print(Action action, Bytes key, Streams streams) {
+    private void print(Action action, Bytes key) {
         if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
-        String line = wantsJson() ? json(action, key) : name(action) + " " + Text.escaped(key);
+        String line =
+                wantsJson()
+                        ? Json.of(json -> json.field("action", name(action)).field("key", key))
+                        : name(action) + " " + Text.escaped(key);
         try {
-            if (isDry) streams.line(line);
-            else printToStderr(streams, line);
+            if (isDry) streams().line(line);
+            else printToStderr(line);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
-    }
-
-    private static String json(Action action, Bytes key) {
-        return new Json().object().field("action", name(action)).field("key", key).end().toString();
     }
 
     private static String name(Action action) {
         return action.name().toLowerCase(Locale.ROOT);
     }
 
-    private String json(Rewind run, Rewind.Span span) {
-        var json = new Json().object().field("dry_run", isDry);
+    private void fields(Json json, Rewind run, Rewind.Span span) {
+        json.field("dry_run", isDry);
         json.field("from_revision", span.from()).field("to_revision", span.to());
         for (Action action : Action.values()) json.field(name(action), run.count(action));
-        return json.end().toString();
     }
 
     private String summary(Rewind run, Rewind.Span span) {

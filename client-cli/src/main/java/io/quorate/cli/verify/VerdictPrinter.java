@@ -75,31 +75,25 @@ record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>>
     }
 
     void checks(Json json) {
-        json.list("checks");
-        for (Finding finding : findings) check(json, finding);
-        json.endList();
+        json.objects("checks", findings, finding -> check(json, finding));
     }
 
     private void check(Json json, Finding finding) {
-        json.object().field("checker", finding.checker());
+        json.field("checker", finding.checker());
         switch (finding.verdict()) {
             case Verdict.Holds(long checked) ->
                     json.field("verdict", "holds").field("checked", checked);
             case Verdict.Undecided(String why) ->
                     json.field("verdict", "undecided").field("why", why);
             case Verdict.Violated _ -> {
-                json.field("verdict", "violated").list("anomalies");
-                for (Anomaly anomaly : finding.anomalies()) {
-                    json.object()
-                            .field("name", anomaly.name())
-                            .field("explanation", anomaly.explanation())
-                            .list("operations");
-                    excerpt.apply(anomaly).forEach(each -> json.value(each.toString()));
-                    json.endList().end();
-                }
-                json.endList();
+                json.field("verdict", "violated");
+                json.objects("anomalies", finding.anomalies(), anomaly -> fields(json, anomaly));
             }
         }
-        json.end();
+    }
+
+    private void fields(Json json, Anomaly anomaly) {
+        json.field("name", anomaly.name()).field("explanation", anomaly.explanation());
+        json.field("operations", excerpt.apply(anomaly).stream().map(Operation::toString).toList());
     }
 }

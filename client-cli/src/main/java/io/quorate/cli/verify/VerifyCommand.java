@@ -186,7 +186,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
                     "--seed",
                     "--overload",
                     "--keyspaces");
-            return checkFile(check.get(), streams);
+            return checkFile(check.get());
         }
         List<String> names = keyspaces.of(this);
         if (overloads && names.size() > 1) throw usageError("--overload takes one keyspace");
@@ -196,8 +196,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         }
         WorkloadRun.Settings settings = settings(client, names.size());
         return model.makesKeyspaces()
-                ? runInNewKeyspaces(client, settings, streams)
-                : runRounds(client, names, settings, streams);
+                ? runInNewKeyspaces(client, settings)
+                : runRounds(client, names, settings);
     }
 
     private Path historyOf(String keyspace) {
@@ -220,14 +220,14 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     /** Runs a workload with a progress line, and lets Ctrl-C stop it. */
-    private <T> T supervise(Supplier<T> run, Runnable stop, LongSupplier soFar, Streams streams) {
+    private <T> T supervise(Supplier<T> run, Runnable stop, LongSupplier soFar) {
         interruption().onInterrupt(stop, globals().timeout().plus(CHECK_TIMEOUT));
-        try (var _ = ProgressLine.show(streams, "verify", soFar)) {
+        try (var _ = ProgressLine.show(streams(), "verify", soFar)) {
             return run.get();
         }
     }
 
-    private int runInNewKeyspaces(KvClient client, WorkloadRun.Settings settings, Streams streams)
+    private int runInNewKeyspaces(KvClient client, WorkloadRun.Settings settings)
             throws IOException {
         String keyspace = String.join("-", settings.prefix().split("/"));
         WorkloadDriver<List<Finding>> run =
@@ -236,35 +236,29 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
                         : new TxnWorkloadRun(client, keyspace, settings);
         List<Finding> findings;
         try {
-            findings = supervise(run::run, run::stop, run::soFar, streams);
+            findings = supervise(run::run, run::stop, run::soFar);
         } finally {
             for (var left : run.leftBehind().entrySet()) {
-                String advice = "; run 'kvctl keyspace delete " + left.getKey() + "'";
-                warn(ErrorMessages.cause(left.getValue()) + advice, streams);
+                String advice = "; run 'kvctl keyspace delete " + left.getKey() + "'.";
+                printNote(ErrorMessages.cause(left.getValue()) + advice);
             }
         }
         var verdicts = new VerdictPrinter(findings, Anomaly::operations);
         if (wantsJson()) {
             Json json = verdicts.beginJson(model).field("seed", settings.seed());
             verdicts.checks(json.field("recorded", run.soFar()).field("failed", run.failures()));
-            streams.line(json.end().toString());
+            streams().line(json.end().toString());
         } else {
-            int members = settings.addresses().size();
-            streams.line(
-                    "%s operations by %s clients at %s members, and %s failures; seed %s%n"
-                            .formatted(
-                                    run.soFar(),
-                                    clients,
-                                    members,
-                                    run.failures(),
-                                    settings.seed()));
-            verdicts.print(streams);
+            String by =
+                    " by " + clients + " clients at " + settings.addresses().size() + " members";
+            String failures = ", and " + run.failures() + " failures; seed " + settings.seed();
+            streams().line(run.soFar() + " operations" + by + failures + "\n");
+            verdicts.print(streams());
         }
         return verdicts.exitCode();
     }
 
-    private int runRounds(
-            KvClient client, List<String> names, WorkloadRun.Settings settings, Streams streams)
+    private int runRounds(KvClient client, List<String> names, WorkloadRun.Settings settings)
             throws IOException {
         var all =
                 names.stream()
@@ -272,16 +266,16 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
                         .toList();
         Runnable stop = () -> all.forEach(WorkloadRounds::stop);
         LongSupplier soFar = () -> all.stream().mapToLong(WorkloadRounds::soFar).sum();
-        var last = supervise(() -> WorkloadRounds.runAll(all), stop, soFar, streams);
+        var last = supervise(() -> WorkloadRounds.runAll(all), stop, soFar);
         int code = ExitCode.DONE;
         for (int i = 0; i < names.size(); i++) {
             if (last.get(i).isCompletedExceptionally()) continue;
-            if (i > 0 && !wantsJson()) streams.line("");
-            int its = conclude(names.get(i), settings.prefix(), last.get(i).join(), streams);
+            if (i > 0 && !wantsJson()) streams().line("");
+            int its = conclude(names.get(i), settings.prefix(), last.get(i).join());
             if (code == ExitCode.DONE || its == ExitCode.VIOLATED) code = its;
         }
         var unread = all.stream().flatMap(rounds -> rounds.unread().stream()).distinct();
-        unread.forEach(address -> warn(address + " did not answer the last reads", streams));
+        unread.forEach(address -> printNote(address + " did not answer the last reads."));
         // Throw the error of a round that could not begin, unless a guarantee was violated, which
         // matters more.
         if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
@@ -289,56 +283,52 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     /** Reports on one keyspace, and returns its exit code. */
-    private int conclude(String keyspace, String prefix, WorkloadRounds.Last last, Streams streams)
+    private int conclude(String keyspace, String prefix, WorkloadRounds.Last last)
             throws IOException {
         History seen = last.seen();
         for (KvException why : last.run().leftBehind().values()) {
             String left = "the keys under " + prefix + " could not be deleted (" + why.getMessage();
             long minutes = WorkloadRun.LEFT_BEHIND.toMinutes();
-            warn(left + "); the cluster deletes them within " + minutes + " minutes", streams);
+            printNote(left + "); the cluster deletes them within " + minutes + " minutes.");
         }
-        boolean isLost = history.isPresent() && !saveHistory(keyspace, seen, streams);
+        boolean isLost = history.isPresent() && !saveHistory(keyspace, seen);
         Optional<String> named = Optional.of(keyspace).filter(_ -> keyspaces.areNamed());
-        int code = print(VerifyReport.ofRun(named, last), streams);
-        if (code != ExitCode.DONE && history.isEmpty()) saveHistory(keyspace, seen, streams);
+        int code = print(VerifyReport.ofRun(named, last));
+        if (code != ExitCode.DONE && history.isEmpty()) saveHistory(keyspace, seen);
         return isLost && code == ExitCode.DONE ? ExitCode.BROKEN_STREAM : code;
     }
 
-    private int checkFile(Path file, Streams streams) throws IOException {
-        History seen = readHistory(file, streams);
+    private int checkFile(Path file) throws IOException {
+        History seen = readHistory(file);
         VerifyReport report;
         try {
             report = VerifyReport.ofFile(file, seen, model);
         } catch (IllegalArgumentException invalid) {
             throw usageError("the history cannot be checked: " + invalid.getMessage());
         }
-        return print(report, streams);
+        return print(report);
     }
 
     /** Prints a report, and returns its exit code. */
-    private int print(VerifyReport report, Streams streams) throws IOException {
+    private int print(VerifyReport report) throws IOException {
         if (report.history().operations().stream().noneMatch(Operation::isOk)) {
-            warn("no request was answered, so there is nothing to check", streams);
+            printNote("no request was answered, so there is nothing to check.");
             return ExitCode.UNREACHABLE;
         }
-        if (wantsJson()) streams.line(report.json());
-        else report.print(streams);
+        if (wantsJson()) streams().line(report.json());
+        else report.print(streams());
         return report.verdicts().exitCode();
     }
 
-    private static void warn(String text, Streams streams) {
-        streams.err().println("kvctl verify: " + text + ".");
-    }
-
-    private History readHistory(Path file, Streams streams) throws IOException {
+    private History readHistory(Path file) throws IOException {
         FileErrors.checkIsNoDirectory(file);
         try (InputStream in = Files.newInputStream(file)) {
             var lines = new WholeLines(in);
             var text = new InputStreamReader(lines, StandardCharsets.UTF_8.newDecoder());
             History seen = HistoryText.read(new BufferedReader(text));
-            String why = "it has no line end, so it may be cut. If it is whole, add one";
+            String why = "it has no line end, so it may be cut. If it is whole, add one.";
             lines.leftOut()
-                    .ifPresent(line -> warn("line " + line + " is not checked: " + why, streams));
+                    .ifPresent(line -> printNote("line " + line + " is not checked: " + why));
             return seen;
         } catch (NoSuchFileException gone) {
             throw usageError("there is no file " + file);
@@ -375,7 +365,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
      * Saves the history, and returns whether that worked. A run that did not pass is saved even
      * without {@code --history}, because the next run may not find the same fault.
      */
-    private boolean saveHistory(String keyspace, History seen, Streams streams) {
+    private boolean saveHistory(String keyspace, History seen) {
         String record = "the record of all answers ";
         try {
             Path file =
@@ -383,10 +373,10 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
                             ? historyOf(keyspace)
                             : Files.createTempFile("kvctl-verify-", ".history");
             write(seen, file);
-            if (history.isEmpty()) warn(record + "is saved in " + file, streams);
+            if (history.isEmpty()) printNote(record + "is saved in " + file + ".");
             return true;
         } catch (IOException notSaved) {
-            warn(record + "is lost: " + FileErrors.message(notSaved), streams);
+            printNote(record + "is lost: " + FileErrors.message(notSaved) + ".");
             return false;
         }
     }
