@@ -9,7 +9,6 @@ final class Tokens {
 
     private Tokens() {}
 
-    /** Writes a line. */
     static final class Writer {
 
         private final StringBuilder line = new StringBuilder();

@@ -183,7 +183,7 @@ final class Backup {
         snapshots.clear();
         var groups = new TreeSet<>(known.keySet());
         groups.add(Groups.FIRST);
-        try (var pause = TxnPause.begin(client, groups, pauseMax)) {
+        try (var pause = new TxnPause(client, groups, pauseMax)) {
             takeConcurrently(groups, known, snapshots);
             snapshots.retain(snapshots.others().keySet());
             for (var other : snapshots.others().entrySet()) {

@@ -115,7 +115,6 @@ final class GroupSnapshots implements AutoCloseable {
         }
     }
 
-    /** Releases all snapshots. */
     void clear() {
         held.keySet().forEach(group -> held.remove(group).close());
     }

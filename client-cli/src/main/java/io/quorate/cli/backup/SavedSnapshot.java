@@ -18,7 +18,6 @@ import java.util.List;
  */
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 
-    /** One file of the snapshot. */
     @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
     record SavedFile(String name, long bytes, byte[] hash) {}
 
@@ -39,7 +38,6 @@ record SavedSnapshot(long term, long index, long revision, List<SavedFile> files
         return files.stream().mapToLong(SavedFile::bytes).sum();
     }
 
-    /** Reads a manifest. */
     static SavedSnapshot of(byte[] manifest) throws CorruptException {
         ByteBuffer from = ByteBuffer.wrap(manifest);
         try {

@@ -39,29 +39,24 @@ final class TxnPause implements AutoCloseable {
     private final Set<Integer> paused;
     private boolean isDrained = true;
 
-    private TxnPause(KvClient client, Set<Integer> groups) {
+    /**
+     * Pauses the groups, and waits until their open transactions are complete.
+     *
+     * @param duration how long after this constructor returns the pause expires
+     */
+    TxnPause(KvClient client, Set<Integer> groups, Duration duration) {
         this.transactions =
                 client.with(client.options().withTimeout(REQUEST_TIMEOUT)).transactions();
         this.groups = groups;
         this.paused = new TreeSet<>(groups);
-    }
-
-    /**
-     * Pauses some groups, and waits until their open transactions are complete.
-     *
-     * @param duration how long after this method returns the pause expires
-     */
-    static TxnPause begin(KvClient client, Set<Integer> groups, Duration duration) {
-        var pause = new TxnPause(client, groups);
         long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-        while (pause.renew(duration) > 0) {
+        while (renew(duration) > 0) {
             if (System.nanoTime() - end >= 0) {
-                pause.isDrained = false;
-                break;
+                isDrained = false;
+                return;
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        return pause;
     }
 
     /** Whether every group has confirmed the pause and has no open transaction left. */

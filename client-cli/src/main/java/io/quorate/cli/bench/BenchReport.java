@@ -23,7 +23,6 @@ public record BenchReport(long nanos, Histogram latencies, SortedMap<String, Lon
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 
-    /** How many requests failed. */
     public long errorCount() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }

@@ -17,7 +17,6 @@ public interface Target {
     /** Receives the outcome of a request. */
     interface Completion {
 
-        /** The request succeeded. */
         void succeeded();
 
         /**

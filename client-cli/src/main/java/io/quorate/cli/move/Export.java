@@ -69,7 +69,6 @@ final class Export {
         return keysWithUnknownTtl;
     }
 
-    /** Writes the whole export. */
     void write(OutputStream out) throws IOException {
         var lines = new ExportWriter(out);
         lines.begin(head);

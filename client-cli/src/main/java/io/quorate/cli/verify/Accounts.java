@@ -27,7 +27,6 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
 
     private static final long FIRST_BALANCE = 1_000;
 
-    /** An account: its keyspace, and its number there. */
     private record Account(String keyspace, int number) {}
 
     /** The sum of all balances. */

@@ -32,7 +32,6 @@ public final class DataTypeWorkload {
         this.prefix = prefix;
     }
 
-    /** How many operations have begun. */
     long operations() {
         return operations.get();
     }

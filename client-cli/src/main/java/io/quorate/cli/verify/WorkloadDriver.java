@@ -29,7 +29,6 @@ public abstract class WorkloadDriver<R> {
     /** The pause of a client after a failure. */
     private static final long PAUSE_NANOS = 100_000_000;
 
-    /** Creates the clients of a workload. */
     interface ClientFactory {
 
         /**

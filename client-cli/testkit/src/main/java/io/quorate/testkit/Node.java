@@ -25,7 +25,6 @@ abstract class Node implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** The member's id in the cluster. */
     final String id() {
         return id;
     }
@@ -70,7 +69,6 @@ abstract class Node implements AutoCloseable {
     /** Freezes the member. Its connections stay open. */
     abstract void pause();
 
-    /** Resumes a paused member. */
     abstract void resume();
 
     /** Whether the member is running or paused. */

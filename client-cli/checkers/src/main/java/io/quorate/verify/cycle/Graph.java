@@ -27,7 +27,6 @@ final class Graph {
         addRealTime();
     }
 
-    /** The number of transactions. */
     int size() {
         return from.size();
     }

@@ -20,7 +20,6 @@ record Transaction(Operation operation, List<Step> steps) {
 
         String key();
 
-        /** Adds an element. */
         record Appends(String key, String element) implements Step {}
 
         /** Reads a list. A transaction with an unknown outcome has no such steps. */

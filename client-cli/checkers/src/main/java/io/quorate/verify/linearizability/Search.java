@@ -31,7 +31,6 @@ import java.util.Set;
  */
 final class Search<S> {
 
-    /** How a search ends. */
     enum End {
         FOUND,
         NONE,

@@ -2,6 +2,8 @@ package io.quorate.cli.move.source;
 
 import static io.quorate.cli.move.source.CsvLayout.columnNames;
 
+import static java.util.Collections.frequency;
+
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -123,7 +125,7 @@ final class CsvDump {
         for (String column : columns) {
             if (KNOWN.contains(column)) {
                 String plain = column.replace("_base64", "");
-                long count = columns.stream().filter(other -> isForm(other, plain)).count();
+                int count = frequency(columns, plain) + frequency(columns, plain + "_base64");
                 if (count > 1) throw wrong("two columns have the " + plain);
             } else if (EXPIRY.matcher(column).find()) {
                 throw wrong(
@@ -132,10 +134,6 @@ final class CsvDump {
                 warnOnce(shown(column) + " is left out");
             }
         }
-    }
-
-    private static boolean isForm(String column, String plain) {
-        return column.equals(plain) || column.equals(plain + "_base64");
     }
 
     private Entry entry(List<String> cells) {

@@ -8,7 +8,6 @@ import java.util.Optional;
 /** The address of an etcd, and the TLS settings and credentials to connect to it. */
 public record EtcdAccess(HostPort address, Optional<Tls> tls, Optional<User> user) {
 
-    /** One of etcd's users. */
     public record User(String name, String password) {
 
         @Override
