@@ -1,9 +1,7 @@
 package io.quorate.testkit;
 
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
+import io.quorate.testkit.process.NodeRunner;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +16,6 @@ final class MemberWaiter {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final Duration PAUSE = Duration.ofMillis(10);
-    private static final int PAGE_MILLIS = 2_000;
     private static final int LOG_LINES_SHOWN = 40;
 
     private MemberWaiter() {}
@@ -60,16 +57,6 @@ final class MemberWaiter {
     }
 
     private static boolean hasPage(Node node, String path) {
-        try {
-            var url = URI.create("http://" + node.httpAddress() + path).toURL();
-            var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(PAGE_MILLIS);
-            connection.setReadTimeout(PAGE_MILLIS);
-            int response = connection.getResponseCode();
-            connection.disconnect();
-            return response == HttpURLConnection.HTTP_OK;
-        } catch (IOException notThere) {
-            return false;
-        }
+        return NodeRunner.page(node.httpAddress(), path).isPresent();
     }
 }

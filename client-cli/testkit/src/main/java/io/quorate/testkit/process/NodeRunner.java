@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,8 +150,13 @@ public abstract class NodeRunner {
 
     /** The body at an HTTP path, if the node responds within two seconds with the status 200. */
     public Optional<String> page(String path) {
+        return page(httpAddress, path);
+    }
+
+    /** As {@link #page(String)}, for the node that serves HTTP at a host:port. */
+    public static Optional<String> page(String httpAddress, String path) {
         try {
-            return get(path, PROBE_TIMEOUT);
+            return get(httpAddress + path, PROBE_TIMEOUT);
         } catch (IOException notThere) {
             return Optional.empty();
         }
@@ -163,7 +169,7 @@ public abstract class NodeRunner {
      */
     public OptionalDouble metric(String name) {
         try {
-            return sum(name, get("/metrics", METRICS_TIMEOUT).orElse(""));
+            return sum(name, get(httpAddress + "/metrics", METRICS_TIMEOUT).orElse(""));
         } catch (IOException noResponse) {
             throw new UncheckedIOException(noResponse);
         }
@@ -177,9 +183,9 @@ public abstract class NodeRunner {
                 .reduce(Double::sum);
     }
 
-    private Optional<String> get(String path, Duration timeout) throws IOException {
-        URI page = URI.create("http://" + httpAddress + path);
-        var connection = (HttpURLConnection) page.toURL().openConnection();
+    private static Optional<String> get(String location, Duration timeout) throws IOException {
+        URI page = URI.create("http://" + location);
+        var connection = (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout((int) timeout.toMillis());
         connection.setReadTimeout((int) timeout.toMillis());
         // Disable keep-alive: an idle connection would hold one of the node's file descriptors.
