@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -70,8 +69,7 @@ final class Versions {
     }
 
     private void checkOrder(Operation reader, String key, List<String> elements) {
-        Set<String> once = new HashSet<>(elements);
-        if (once.size() < elements.size()) {
+        if (new HashSet<>(elements).size() < elements.size()) {
             add("duplicate elements", "list " + key + " shows an element more than once", reader);
         }
         List<String> order = orders.getOrDefault(key, List.of());

@@ -35,16 +35,13 @@ final class Keys {
                 spread(operation, steps, keys);
             }
         }
-        boolean hasRanges = false;
         for (Operation operation : history.operations()) {
             if (operation.invocation() instanceof Invocation.Range range
                     && range.level() == Level.LINEARIZABLE) {
-                hasRanges |= operation.isOk();
                 spread(operation, range, keys);
             }
         }
-        if (hasRanges)
-            keys.values().forEach(ofKey -> ofKey.sort(comparingLong(Operation::invoked)));
+        keys.values().forEach(ofKey -> ofKey.sort(comparingLong(Operation::invoked)));
         return keys;
     }
 

@@ -196,21 +196,17 @@ final class Replay {
             end = read.elements().size();
         while (list.size() < end && list.size() < order.size()) {
             String element = order.get(list.size());
-            if (step instanceof Invocation.Append append && append.element().equals(element))
-                return;
+            var wanted = new Invocation.Append(key, element);
+            if (step.equals(wanted)) return;
             Optional<Operation> unknown =
                     candidates(step).stream()
-                            .filter(candidate -> appends(candidate, key, element))
+                            .filter(candidate -> candidate.invocation().steps().contains(wanted))
                             .filter(candidate -> canPrecede(candidate, operation, key, upTo))
                             .findFirst();
             if (unknown.isEmpty()) return;
             list.add(element);
             candidates(step).remove(unknown.get());
         }
-    }
-
-    private static boolean appends(Operation operation, String key, String element) {
-        return operation.invocation().steps().contains(new Invocation.Append(key, element));
     }
 
     /** A key's row, and the writes with an unknown outcome that lead to it. */
