@@ -187,9 +187,8 @@ final class Import {
             return Optional.empty();
         } catch (KvException why) {
             if (why.reason() != Reason.INVALID && why.reason() != Reason.UNSUPPORTED) throw why;
-            return Optional.of(
-                    "the revisions may be lower than etcd's, so restart its clients: "
-                            + why.getMessage());
+            String warning = "the revisions may be lower than etcd's, so restart its clients: ";
+            return Optional.of(warning + why.getMessage());
         }
     }
 }

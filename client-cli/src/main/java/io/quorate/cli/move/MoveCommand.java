@@ -10,7 +10,6 @@ import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvException;
-import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 
 import picocli.CommandLine.Option;
@@ -45,7 +44,12 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
 
     /** Writes a line to standard error. On a terminal it overwrites the progress line. */
     final void printToStderr(String line) {
-        streams().error((streams().errIsTerminal() ? "\r\u001b[K" : "") + line);
+        clearProgressLine();
+        streams().error(line);
+    }
+
+    private void clearProgressLine() {
+        if (streams().errIsTerminal()) streams().err().print("\r\u001b[K");
     }
 
     static String keys(long count) {
@@ -75,12 +79,8 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
      */
     final int failed(Exception failure, Outcome outcome, String state) {
         Cause cause = Cause.of(failure);
-        String verb = spec().name();
-        String facts = cause.words() + "; " + state;
-        printToStderr(
-                wantsJson()
-                        ? ErrorMessages.json(verb, cause.reason(), outcome, facts, LeaderHint.NONE)
-                        : "kvctl " + verb + ": " + facts + ".");
+        clearProgressLine();
+        printError(cause.reason(), outcome, cause.words() + "; " + state);
         if (outcome == Outcome.UNKNOWN) return ExitCode.OUTCOME_UNKNOWN;
         return wasInterrupted() ? Interruption.EXIT_CODE : cause.exitCode();
     }

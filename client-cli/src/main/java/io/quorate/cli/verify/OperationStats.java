@@ -29,8 +29,10 @@ record OperationStats(String kind, long ok, long fail, long unknown, Histogram l
         Map<String, List<Operation>> kinds = new TreeMap<>();
         for (Operation operation : history.operations()) {
             if (FenceOrder.mustFail(operation)) continue;
-            kinds.computeIfAbsent(kind(operation.invocation()), _ -> new ArrayList<>())
-                    .add(operation);
+            Invocation invocation = operation.invocation();
+            String kind =
+                    verb(invocation) + suffix(invocation.readLevel().orElse(Level.LINEARIZABLE));
+            kinds.computeIfAbsent(kind, _ -> new ArrayList<>()).add(operation);
         }
         return kinds.entrySet().stream().map(kind -> of(kind.getKey(), kind.getValue())).toList();
     }
@@ -51,10 +53,6 @@ record OperationStats(String kind, long ok, long fail, long unknown, Histogram l
      */
     double millisAt(double percentile) {
         return latencies.getValueAtPercentile(percentile) / 1e6;
-    }
-
-    private static String kind(Invocation invocation) {
-        return verb(invocation) + invocation.readLevel().map(OperationStats::suffix).orElse("");
     }
 
     private static String suffix(Level level) {
