@@ -11,17 +11,17 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Signs causal contexts for clients, and verifies those that come back. A context that was forged,
- * or that belongs to another key or keyspace, would supersede writes that nobody has seen. So each
- * context carries the first half of an HMAC-SHA-256 (RFC 2104) of its key and its dots (write ids).
- * Not thread-safe.
+ * Signs the causal contexts that are given to clients, and verifies those that they send back. A
+ * forged context, or one of another key or keyspace, would let a write replace values that its
+ * client never read. The signature is the first half of an HMAC-SHA-256 (RFC 2104) of the row's key
+ * and the context's write ids. Not thread-safe.
  */
 public final class ContextSigner {
 
     private static final int TAG_BYTES = 16;
     private static final int BLOCK_BYTES = 64;
 
-    /** HMAC's hash states after the key. Cloning them halves a signature's cost (RFC 2104, 4). */
+    /** HMAC's hash states after hashing the secret. Reusing them halves the cost (RFC 2104, 4). */
     private final MessageDigest inner;
 
     private final MessageDigest outer;

@@ -1,9 +1,10 @@
 package io.quorate.core.causal;
 
 /**
- * A dot, the unique id of one write in a dotted version vector: the seat (replica slot) of its
- * coordinator, that replica's incarnation, and a counter. Each start of a replica begins a new
- * incarnation, so a replica never reuses a dot, even if its disk was rolled back unnoticed.
+ * A dot: the unique id of one write, as in dotted version vectors. It has three parts: the replica
+ * slot ("seat") of the write's coordinator, that replica's incarnation, and a counter. The
+ * incarnation is a number that grows at each restart. So a replica never reuses a dot, even if its
+ * disk was rolled back unnoticed.
  *
  * @param number 8 bits of seat, 31 of incarnation and 24 of counter. A counter that overflows
  *     continues in the next incarnation
@@ -13,7 +14,9 @@ public record Dot(long number) implements Comparable<Dot> {
     /** The most replicas that a ring can have over its lifetime. Each takes a new slot (seat). */
     public static final int SEATS_MAX = 255;
 
-    /** How many times one replica can start. Each start (incarnation) has its own write ids. */
+    /**
+     * The limit on a replica's incarnation, a number in its write ids that grows at each restart.
+     */
     public static final long INCARNATIONS = 1L << 31;
 
     static final long PER_INCARNATION = 1L << 24;
@@ -24,7 +27,7 @@ public record Dot(long number) implements Comparable<Dot> {
         if (number < 0 || number >= END) throw new IllegalArgumentException("no dot: " + number);
     }
 
-    /** The first write id that the replica in this slot issues after the start with this number. */
+    /** The first write id of a replica, given its slot and incarnation (restart number). */
     public static Dot first(int seat, long incarnation) {
         return new Dot(seat * PER_SEAT + incarnation * PER_INCARNATION);
     }
@@ -41,7 +44,7 @@ public record Dot(long number) implements Comparable<Dot> {
         return new Dot(number + 1);
     }
 
-    /** Formats the write id. {@code n1.10r5k2:42} is n1's 42nd write since its start 10r5k2. */
+    /** Formats the write id as replica.incarnation:counter, such as {@code n1.10r5k2:42}. */
     String format(String replica) {
         long counter = number % PER_INCARNATION + 1;
         return replica + "." + Long.toString(incarnation(), Character.MAX_RADIX) + ":" + counter;

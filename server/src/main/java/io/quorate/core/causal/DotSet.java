@@ -26,12 +26,14 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this range ends with the last id that one start of a replica can issue. */
+        /** Whether this range ends with the last possible write id of a replica's incarnation. */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
-        /** The end of this range: the ids from the same start of a replica as its last id. */
+        /**
+         * The part of this range that has the same replica and incarnation as its last write id.
+         */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
         }
@@ -83,9 +85,7 @@ public final class DotSet {
         return before(seat, Dot.INCARNATIONS);
     }
 
-    /**
-     * All write ids that the replica in this slot could issue before the start with this number.
-     */
+    /** All possible write ids of a replica's incarnations (process lifetimes) before this one. */
     public static DotSet before(int seat, long incarnation) {
         long from = seat * Dot.PER_SEAT;
         return of(List.of(new Run(from, from + incarnation * Dot.PER_INCARNATION)));
@@ -200,21 +200,21 @@ public final class DotSet {
     }
 
     /**
-     * The contiguous part of this set: for each start of a replica, its write ids up to the first
-     * gap. Unlike the whole set, it has few ranges even when messages were lost.
+     * This set as a plain version vector: for each replica and incarnation (process lifetime), the
+     * write ids up to the first gap. It has few ranges even when messages were lost.
      */
     public DotSet base() {
         return startingAt(Dot.PER_INCARNATION - 1);
     }
 
-    /** This set with its gaps filled: each id adds all earlier ids of the same replica start. */
+    /** This set, plus all earlier write ids that the same replica processes have issued. */
     public DotSet gapless() {
         return startingAt(0);
     }
 
     /**
-     * Aligns each range with the first write id of a replica's start: the one at or below the
-     * range's first id plus {@code ahead}.
+     * Moves each range's start to the first write id of an incarnation (a replica's process
+     * lifetime): back if {@code ahead} is 0, forward if it is an incarnation's size minus 1.
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

@@ -49,7 +49,7 @@ public record Ring(
         /** The node is no longer a replica, and only hands off its rows. */
         LEAVING,
         GONE,
-        /** A replica that raises N and is catching up. It counts toward W, but serves no reads. */
+        /** A new, extra replica that is catching up. It counts toward W, but serves no reads. */
         ADDED,
         /** The replica is about to leave. It still counts toward W, but serves no reads. */
         RETIRING;
@@ -87,12 +87,12 @@ public record Ring(
         }
     }
 
-    /** A ring that was never altered. */
+    /** Creates a ring whose N, R, W and placement no operator has changed yet. */
     public Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
 
-    /** Whether the ring was ever altered. Decoding such a ring needs cluster version 7. */
+    /** Whether an operator ever changed N, R, W or placement. That needs cluster version 7. */
     public boolean isAltered() {
         return firstCopies.isPresent();
     }
@@ -179,10 +179,10 @@ public record Ring(
     }
 
     /**
-     * The ring after a restore from backup. All old replica slots are gone, and the members will
-     * take new ones. A running change of quorums or replicas completes at once, or is dropped if it
-     * still needed more copies. The signing secret changes, because a client's causal context from
-     * after the backup may cover write ids of the new slots.
+     * The ring after a restore from backup. All old replica slots are marked GONE, and the members
+     * will take new ones. An unfinished change of N, R or W takes effect at once, unless it would
+     * raise N. The signing secret changes, so that causal contexts issued after the backup are
+     * rejected: they could name write ids that the new replicas will use.
      */
     public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
@@ -219,7 +219,7 @@ public record Ring(
         return Bytes.wrap(other);
     }
 
-    /** Whether this ring was restored from a backup and has yet to be placed on these voters. */
+    /** Whether this ring was restored from a backup and has not been assigned replicas yet. */
     public boolean awaitsPlacement(Collection<NodeId> members) {
         return holders().isEmpty() && isChangedBy(new RingChange.Follow(), members);
     }
@@ -241,7 +241,7 @@ public record Ring(
         return nodes(Stage::isReplica);
     }
 
-    /** The replicas that serve reads. */
+    /** The replicas that reads are sent to. One that is still catching up declines them. */
     public List<NodeId> readers() {
         return nodes(stage -> stage == Stage.NEW || stage == Stage.FULL);
     }
@@ -273,7 +273,7 @@ public record Ring(
         return nodes;
     }
 
-    /** The stage of the replica in this slot; NEW if only a later ring version has the slot. */
+    /** The stage of the replica in this slot. A slot that this ring does not have yet is NEW. */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }

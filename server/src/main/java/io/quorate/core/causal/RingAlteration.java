@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Changes a ring's quorums or replicas in steps. The read quorums of each step overlap the write
- * quorums of the steps before and after it. A step starts once all replicas have the previous step
- * and all earlier writes. So R + W &gt; N holds throughout, if it holds at both ends.
+ * Changes a quorum keyspace's N, R, W or replicas in steps, such that each step's read quorums
+ * overlap the write quorums of the steps next to it. A step starts once all replicas know of the
+ * previous step and have all earlier writes. So if R + W &gt; N holds before and after the change,
+ * it holds throughout.
  */
 public final class RingAlteration {
 

@@ -6,7 +6,7 @@ package io.quorate.core.causal;
  */
 public sealed interface RingChange {
 
-    /** Follows a membership change: removed members start to leave, and others replace them. */
+    /** Adapts to the cluster's voters: replicas on removed nodes leave, and others replace them. */
     record Follow() implements RingChange {}
 
     /** A new replica has merged the rows of all others. */
@@ -16,9 +16,9 @@ public sealed interface RingChange {
     record Left(int seat) implements RingChange {}
 
     /**
-     * Makes the keyspace directory adopt a newer ring version that a replica knows. After recovery
-     * from a lost majority, the survivor may have learned a version from its peers' messages that
-     * its directory log never received.
+     * Makes the keyspace directory adopt a newer ring version that a replica knows. This is needed
+     * after recovery from a lost majority: the survivor may have learned that version from its
+     * peers, while its own copy of the directory is older.
      */
     record Adopt(Ring later) implements RingChange {}
 

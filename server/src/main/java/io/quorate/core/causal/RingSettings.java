@@ -9,14 +9,12 @@ package io.quorate.core.causal;
  */
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 
-    /**
-     * The largest N. With more replicas, a row with one value from each would not fit a message.
-     */
+    /** The largest N. With more, a row with one value from each replica might not fit a message. */
     public static final int COPIES_MAX = 5;
 
     /**
-     * The byte budget for a key's siblings. The replicas split it, so that a merged row still fits
-     * a message.
+     * The most bytes of a key's concurrent values. Each replica may write an equal part of this, so
+     * that the merged row still fits a message.
      */
     public static final int SIBLING_BYTES_MAX = 6 << 20;
 

@@ -9,8 +9,9 @@ import java.util.function.Predicate;
  * and others, "Concise Server-Wide Causality Management for Eventually Consistent Data Stores",
  * 2015.
  *
- * @param siblings ascending by dot
- * @param context each write of this key with one of these dots is a sibling or was superseded
+ * @param siblings the concurrent versions, ascending by write id (dot)
+ * @param context the ids of the writes that this row reflects. Any of them that wrote this key and
+ *     is not among the siblings was overwritten
  */
 public record Row(List<Sibling> siblings, DotSet context) {
 
@@ -25,7 +26,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
         }
     }
 
-    /** The row of one write, which supersedes what its writer has seen. */
+    /** The row of one write, which replaces the writes in {@code seen}. */
     public static Row of(Sibling write, DotSet seen) {
         return new Row(List.of(write), seen.with(write.dot()));
     }

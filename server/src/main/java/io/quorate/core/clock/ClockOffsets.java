@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 public final class ClockOffsets {
 
     /**
-     * The tolerated clock offset. A member that surely exceeds it uses the common time (the median
-     * of all members' clocks).
+     * The tolerated offset from the median of all members' clocks. A member whose clock is
+     * certainly further off uses that median instead.
      */
     public static final long TOLERANCE_MICROS = 250_000;
 
     private static final int SAMPLES_MAX = 8;
 
-    /** The fewest clocks for a common time: with two, nobody can tell which one is wrong. */
+    /** The fewest clocks for detecting a wrong one: with two, nobody can tell which is wrong. */
     private static final int CLOCKS_MIN = 3;
 
-    /** The assumed clock drift is one microsecond per this many (0.1%), twice NTP's slew limit. */
+    /** A clock is assumed to drift by at most 1 part in this many, twice NTP's slew limit. */
     static final long MICROS_PER_DRIFT = 1_000;
 
     /** The latest accepted time, about the year 11,000, so that sums cannot overflow. */
@@ -59,7 +59,7 @@ public final class ClockOffsets {
 
     private final Set<NodeId> learners = new TreeSet<>();
 
-    /** Sets the learners. One that was never sampled is ignored, as a standby site may be down. */
+    /** Sets the learners. They count toward the median only once sampled, as they may be down. */
     public void setLearners(Collection<NodeId> ids) {
         learners.clear();
         learners.addAll(ids);
@@ -102,8 +102,8 @@ public final class ClockOffsets {
     }
 
     /**
-     * Bounds on the median of all members' clocks, which hold whatever the unsampled clocks show.
-     * Empty unless a majority was sampled.
+     * A range that contains the median of all members' clocks, even if some were not sampled. Empty
+     * unless a majority was sampled.
      */
     private Optional<Estimate> commonTime(long nowNanos, long wallMicros) {
         return members() < CLOCKS_MIN ? Optional.empty() : median(nowNanos, wallMicros);

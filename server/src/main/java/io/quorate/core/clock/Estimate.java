@@ -16,7 +16,7 @@ public record Estimate(long low, long high) {
         return high - middle();
     }
 
-    /** Whether the absolute value exceeds a limit everywhere between the bounds. */
+    /** Whether every value between the bounds is further from zero than this limit. */
     public boolean surelyExceeds(long micros) {
         return low > micros || high < -micros;
     }

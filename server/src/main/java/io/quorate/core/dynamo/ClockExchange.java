@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  */
 final class ClockExchange {
 
-    /** The delay of a report exchange between two ticks, which caps the rate of such exchanges. */
+    /** The delay before an exchange that does not wait for the next tick. It limits their rate. */
     private static final long EARLY_EXCHANGE_NANOS = 20_000_000;
 
     private final RingContext ctx;
@@ -39,9 +39,8 @@ final class ClockExchange {
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For each member, for how many ticks (seconds) it has not answered this member's report. A
-     * pause of this process counts as one tick. No reports are sent or counted until the ring is on
-     * disk.
+     * For how many ticks (seconds) each member has left this member's reports unanswered. A pause
+     * of this process counts as one tick. Counting stops while a new ring version is not on disk.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 
@@ -87,8 +86,8 @@ final class ClockExchange {
     }
 
     /**
-     * Sends this member's report to each peer that has seen other writes, and to the {@code
-     * witnesses}: further members whose reports the background work is waiting for.
+     * Sends this replica's version vector to each peer that may differ from it, and to the {@code
+     * witnesses}: further members from which a background task needs an answer.
      */
     void tick(List<NodeId> witnesses) {
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;

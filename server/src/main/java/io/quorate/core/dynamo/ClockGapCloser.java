@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keeps this replica's version vector small. Each restart or removal of a replica leaves a range of
- * write ids that were never used, and this class marks those gaps as seen. A real write in such a
- * gap would then count as deleted. So a gap closes only after every member has reported, for
- * several ticks in a row, that it has no write there.
+ * Keeps this replica's version vector small. Each restart or removal of a replica leaves a gap of
+ * write ids that were never used, and this class marks those ids as seen. If a real write had such
+ * an id, it would be mistaken for a deleted one. So a gap is closed only after every member has
+ * reported, for several seconds in a row, that it has no write in the gap.
  */
 final class ClockGapCloser {
 
-    /** The ticks (seconds) before a gap closes: longer than any request keeps a row in memory. */
+    /** The seconds to wait before closing a gap: longer than any request can hold a write. */
     private static final int QUIET_TICKS = 6;
 
     private final RingContext ctx;

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counter CRDTs. A counter is a set of subtotals ("shares"), one for each start of each replica.
- * Only the process that owns a share replaces it, so no increment is counted twice.
+ * Counter CRDTs. A counter is a set of subtotals ("shares"): each replica begins a new one whenever
+ * it restarts. Only one process updates each subtotal, so nothing is counted twice.
  */
 final class Counters {
 
     private Counters() {}
 
     /**
-     * Sums a counter's subtotals, given in order of write id. If one start of a replica has written
-     * several, only its latest counts.
+     * Sums a counter's subtotals, given in order of write id. Of several subtotals that the same
+     * replica process wrote, only the latest counts.
      */
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
@@ -47,10 +47,10 @@ final class Counters {
     }
 
     /**
-     * The write ids of the counter subtotals that an increment folds into its own subtotal. To keep
-     * rows small, these include the subtotals of this replica's earlier starts and of removed
-     * replicas, once all their writes have arrived. Only one replica may fold a subtotal: its owner
-     * or, if the owner was removed, the replica with the lowest slot number.
+     * The write ids of the counter subtotals that an increment merges into its new subtotal. To
+     * keep rows small, it also merges the subtotals from before this replica's restart and those of
+     * removed replicas, once all their writes have arrived. To avoid double counting, only the
+     * replica with the lowest slot number merges those of removed replicas.
      *
      * @param seen the version vector of the increment's coordinator
      */

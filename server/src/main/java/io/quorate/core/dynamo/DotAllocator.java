@@ -7,16 +7,16 @@ import io.quorate.core.dynamo.api.NodeClock;
 import java.util.Optional;
 
 /**
- * Allocates this replica's dots (write ids). Each start of the replica begins a new series of dots,
- * an incarnation. The incarnation's number is the current second, or higher if the stored dots
- * already reach that number. So uniqueness depends on the wall clock only after a disk has lost
- * data.
+ * Allocates this replica's write ids (dots). Each restart begins a new series of ids, called an
+ * incarnation. Its number is the wall clock's current second, raised if necessary above all
+ * incarnations on disk. So the ids are unique even with a wrong clock, unless the disk has also
+ * lost data.
  */
 final class DotAllocator {
 
     /**
-     * The start of 2025 in Unix time. Each start of a replica is numbered by the seconds since
-     * then. After 2091 the numbers go up by one with each start instead.
+     * The start of 2025 in Unix time. A replica's incarnation number is the seconds from then until
+     * its process started. After 2091 the number just grows by one at each restart.
      */
     private static final long FIRST_SECOND = 1_735_689_600;
 
@@ -30,7 +30,7 @@ final class DotAllocator {
         this.ctx = ctx;
     }
 
-    /** The write ids of this replica's earlier starts, which it will never issue again. */
+    /** The write ids from before this replica's last restart, which it will never issue again. */
     DotSet retiredDots() {
         renew();
         return DotSet.before(ctx.seat(), incarnation);
@@ -45,9 +45,9 @@ final class DotAllocator {
     }
 
     /**
-     * Whether this write id cannot be issued again after a crash. A restart picks a higher series
-     * of ids if the disk has an id of this series, or if the wall clock has passed the second that
-     * numbers the series.
+     * Whether this write id cannot be issued again after a crash. That holds if a restart would
+     * pick a higher incarnation number, which comes from the wall clock and the ids on disk: either
+     * the clock has moved on, or an id of the current incarnation is on disk.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()
@@ -63,8 +63,8 @@ final class DotAllocator {
     }
 
     /**
-     * Starts a new series of write ids, unless the current series is intact: the replica's version
-     * vector has exactly those ids of the series that this process issued.
+     * Starts a new incarnation (series of write ids) on first use, or if the version vector no
+     * longer matches the ids that this process has issued, as after data loss.
      */
     private void renew() {
         NodeClock clock = ctx.buffer.clock();

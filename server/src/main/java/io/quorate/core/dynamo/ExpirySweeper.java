@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes expired values, which reads already hide, in the order of the expiry index. A delete
- * cannot be undone, so it waits until the expiry has passed even with clock error.
+ * Deletes expired values, earliest first; reads already hide them. A delete cannot be undone, so it
+ * waits until most members' clocks have certainly passed the expiry time.
  */
 final class ExpirySweeper {
 

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 
 /**
  * Full anti-entropy (a "walk" in messages and metrics). Merges every key with one peer in key
- * order, including keys that the peer lacks. Then it marks all writes as seen that the peer had at
- * the start. Rows are merged, never overwritten, because this replica may have the only copy of a
- * write.
+ * order, including keys that the peer lacks. At the end, it adds the version vector that the peer
+ * had at the start to this replica's. Rows are merged, never overwritten, because this replica may
+ * have the only copy of a write.
  */
 final class FullSync {
 

@@ -10,8 +10,8 @@ final class GracefulShutdown {
 
     /**
      * How long a stopping replica waits for forwarded writes after its last response to a member.
-     * {@link WriteForwarder} sends writes to a replica that has responded in the last 100 ms; the
-     * rest allows for a slow round trip.
+     * {@link WriteForwarder} assumes for 100 ms after a response that the replica is up. The other
+     * 400 ms allow for a slow network.
      */
     private static final long LINGER_NANOS = 500_000_000;
 

@@ -10,10 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Reads pick the winner;
- * merges keep all values, because if timestamps contradict causal order, two replicas could each
- * drop the other's value. Deletes are the exception: a tombstone is pruned later, so it drops
- * earlier values at once.
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). The winner is picked at
+ * read time, and merges keep all values. Otherwise, if timestamps contradict causal order, two
+ * replicas could each drop the other's value. Values older than a delete are dropped at once, or
+ * they would reappear when its tombstone is removed.
  */
 final class LastWriterWins {
 
@@ -54,7 +54,7 @@ final class LastWriterWins {
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
-    /** A new write's timestamp: after all in the row, except those far ahead of the wall clock. */
+    /** A new write's timestamp: above the row's timestamps, ignoring any far in the future. */
     long stamp(long wallMillis, Row over) {
         long wall = wallMillis * 1_000;
         long stamp = after(lastMicros, wall);

@@ -30,8 +30,8 @@ final class LocalWriter {
     private static final int SIBLINGS_MAX = 16;
 
     /**
-     * The most concurrent values of a key that writes with a causal context may leave, split among
-     * the replicas. It is below a row's capacity, to keep room for 128 tombstones.
+     * The most concurrent values of a key, for writes that carry a causal context. Each replica may
+     * write an equal part. The limit leaves room in the row for 128 tombstones.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
@@ -39,8 +39,8 @@ final class LocalWriter {
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
     /**
-     * The most ranges of write ids in the causal context that a writer gets back. Without a limit,
-     * each put to a key that also has a concurrent value would add one range.
+     * The most ranges of write ids in the causal context that a put returns. If a client keeps
+     * overwriting its own value while a concurrent one exists, each put adds a range.
      */
     private static final int CHAIN_RUNS_MAX = 128;
 
@@ -49,8 +49,8 @@ final class LocalWriter {
     /**
      * A write that was applied locally.
      *
-     * @param row the row with its full context and all siblings, since the context would supersede
-     *     any left out
+     * @param row the row to replicate. It has all concurrent values, because a replica would treat
+     *     one that is left out as overwritten
      * @param context the causal context for the writer's next write
      * @param sum the counter's value after an increment
      */
@@ -137,8 +137,8 @@ final class LocalWriter {
     }
 
     /**
-     * For a counter delete: shrinks this replica's subtotal to the increments that the delete has
-     * not seen. Empty if the delete needs no such step, or those increments are not known.
+     * For a counter delete: keeps in this replica's subtotal only the increments that are
+     * concurrent with the delete. Empty if no such step is needed, or they are not known.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -210,8 +210,8 @@ final class LocalWriter {
     }
 
     /**
-     * The versions that a write replaces even if its client has not read them: all of them under
-     * last-writer-wins, and otherwise only the tombstones, once those have piled up.
+     * The versions that a write replaces even if its client has not read them. Under
+     * last-writer-wins that is all of them; otherwise only the tombstones, if there are many.
      */
     private DotSet implied(Row row) {
         if (LastWriterWins.appliesTo(ctx.ring())) return row.dots();
@@ -220,9 +220,9 @@ final class LocalWriter {
     }
 
     /**
-     * Whether this coordinator has used up its part of a key's limits on concurrent values. The
-     * replicas split the limits equally. The coordinator is also charged for removed replicas'
-     * values, and for what other replicas hold beyond their parts, which shrink when N grows.
+     * Whether this replica has written too many concurrent values of a key, by count or size. Each
+     * replica may use 1/N of the key's limits. Values of removed replicas also count against this
+     * replica. So does another replica's excess over 1/N, which can arise when N grows.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();
@@ -245,7 +245,7 @@ final class LocalWriter {
         return count > (write.hasContext() ? countShare : SIBLINGS_MAX) || bytes > bytesShare;
     }
 
-    /** The causal context for the client's next write. It covers no value unknown to the client. */
+    /** The causal context for the client's next write. It omits values the client has not seen. */
     private static DotSet nextContext(Row own, Row after) {
         if (after.siblings().size() == 1) return after.context();
         return own.context().runCount() <= CHAIN_RUNS_MAX ? own.context() : own.dots();

@@ -22,7 +22,7 @@ record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**
      * Merges a row that a peer sent, and acknowledges it once it is on disk. A replica that is
-     * still joining acknowledges only if it raises N, not if it replaces another replica.
+     * still catching up sends no acknowledgement, unless it was added to increase N.
      */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;

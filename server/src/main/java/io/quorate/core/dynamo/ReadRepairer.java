@@ -23,9 +23,9 @@ import java.util.SortedMap;
 
 /**
  * Read repair: merges the replicas' responses to one read, repairs the stale replicas, and
- * responds. A write that only one replica has could be read once and then vanish. So by default a
- * majority read responds only when N-R+1 replicas have its result: any R replicas then include one
- * of them.
+ * responds. A write that only one replica has could be returned by one read and missed by the next.
+ * So by default a majority read waits until N-R+1 replicas have its result, because every later
+ * read of R replicas then reaches one of them.
  */
 final class ReadRepairer {
 
@@ -162,9 +162,9 @@ final class ReadRepairer {
     }
 
     /**
-     * The writes that the session's later reads must see. Gaps between write ids are filled, which
-     * keeps the session token small. A read for a backup leaves the gaps if it can, since a gap may
-     * be a write that only a dead replica has.
+     * The writes that the session's later reads must see. To keep the session token small, this
+     * includes all earlier write ids of the same replicas. A backup's read avoids that if it can,
+     * since it might then wait for a write that only a dead replica has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

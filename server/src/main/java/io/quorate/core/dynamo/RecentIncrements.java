@@ -9,9 +9,10 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The latest counter increments that this replica coordinated. A replica stores only their sum, but
- * a concurrent delete must remove just the increments that it has seen. This history tells the two
- * apart. It is kept only in memory; without it, the whole sum survives the delete.
+ * The latest counter increments that this replica coordinated. The row stores only their sum, but a
+ * delete must remove only the increments that it has seen, and keep concurrent ones. This history
+ * lets the replica split the sum. It is kept only in memory; without it, the whole sum survives the
+ * delete.
  */
 final class RecentIncrements {
 
@@ -26,8 +27,8 @@ final class RecentIncrements {
         final long amount;
 
         /**
-         * Whether the history ends at this increment, because the subtotal that it wrote was not
-         * simply the previous subtotal plus its amount.
+         * Whether earlier increments must be ignored: the counter's subtotal after this one was not
+         * simply the previous subtotal plus this amount.
          */
         boolean isBase;
 
@@ -42,9 +43,9 @@ final class RecentIncrements {
     /**
      * The part of this replica's subtotal of a counter that survives a delete.
      *
-     * @param sum of the surviving increments; empty if there are none
-     * @param whenWritten to run once the sum is stored, so that a delete that has seen fewer
-     *     increments cannot bring the removed ones back
+     * @param sum the sum of the surviving increments; empty if there are none
+     * @param whenWritten to run once the sum is stored. It discards the deleted increments'
+     *     history, so that another delete cannot restore them
      */
     record Rest(Optional<BigInteger> sum, Runnable whenWritten) {}
 

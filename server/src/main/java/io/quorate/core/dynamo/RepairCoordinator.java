@@ -78,7 +78,7 @@ final class RepairCoordinator {
         }
 
         /**
-         * Whether another replica reports the same writes as this one, but another digest of rows.
+         * Whether this replica and another have equal version vectors but different row digests.
          */
         private boolean differs(NodeId replica) {
             ClockReport own = reports.get(replica);

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Bootstraps a replica: picks the peers for full syncs, and runs one at a time. A replica that is
- * new or has lost writes serves only after a full sync with every peer. It then has each
- * acknowledged write of which any copy is left, whatever W that write had.
+ * Bootstraps a replica that is new or has lost data. It runs a full sync with every peer, one at a
+ * time, before it serves. The replica then has every acknowledged write that still exists on any
+ * peer, even one written with W = 1.
  */
 final class ReplicaBootstrap {
 

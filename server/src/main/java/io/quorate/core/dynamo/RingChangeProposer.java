@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class RingChangeProposer {
 
-    /** After this many seconds of silence a removed replica is dropped, even with unsent writes. */
+    /** How many seconds to wait for a silent removed replica to hand off its writes. */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
@@ -51,7 +51,7 @@ final class RingChangeProposer {
     }
 
     /**
-     * The members that the next step of an alteration (a change of replicas or quorums) adds. They
+     * The members that will become replicas in the next step of a change of N or placement. They
      * must be up, as writes will wait for them.
      */
     List<NodeId> newcomers() {
@@ -63,9 +63,9 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether a change of replicas or quorums may take its next step: all replicas must have every
-     * write made under earlier ring versions. Their reports show that, because all were sent under
-     * the current version.
+     * Whether a change of replicas or quorums may take its next step. All replicas must have
+     * reported, under the current ring version, that they have every write made under earlier
+     * versions.
      */
     private boolean mayAdvance() {
         ClockExchange exchange = ctx.clockExchange;
@@ -86,9 +86,9 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether to stop waiting for a leaving replica that does not answer. Only the operator may
-     * decide that if the replica is still a cluster member, or if this replica lacks the data, so
-     * that the keyspace would come back empty.
+     * Whether to stop waiting for a leaving replica that does not answer. The wait goes on if that
+     * node is still a cluster member, or if this replica has no complete copy of the data yet,
+     * since the keyspace could end up empty. Only an operator can end it then.
      */
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The state, timers and pending effects that all parts of one member's ring machine share. */
+/** The state, timers and pending effects shared by all parts of a {@link RingMachine}. */
 final class RingContext {
 
     /** How often background work runs, as long as there is any. */
@@ -51,7 +51,7 @@ final class RingContext {
     final ClockExchange clockExchange;
     final Map<RingStatus.Count, Long> counts = new EnumMap<>(RingStatus.Count.class);
 
-    // The node's latest reports: the keyspace's quota, the cluster version, and free disk space.
+    // Set by the node: the keyspace's quota, the cluster version, and whether the disk has space.
     Quota quota = Quota.NONE;
     int clusterVersion = ClusterVersion.WITH_GROUPS;
     boolean hasSpace = true;
@@ -99,7 +99,7 @@ final class RingContext {
         return buffer.durable().ring().version() == ring().version();
     }
 
-    /** The index of this member's replica slot in the ring. Throws if it is not a replica. */
+    /** The index of this member's replica slot in the ring. Throws if it has none. */
     int seat() {
         return ring().seatOf(self).orElseThrow();
     }
@@ -110,8 +110,8 @@ final class RingContext {
     }
 
     /**
-     * Whether this member serves, joins, leaves and so on. It stops serving at once, but starts
-     * only when that change is on disk.
+     * This member's state, such as joining or serving. A change to SERVING takes effect only once
+     * it is on disk; a change away from SERVING takes effect at once.
      */
     ReplicaCondition condition() {
         ReplicaCondition buffered = buffer.metadata().condition(self);
@@ -164,17 +164,17 @@ final class RingContext {
     }
 
     /**
-     * Whether this member may send and store the formats of a {@link ClusterVersion}. It must read
-     * them regardless: peers learn of a version at different times, and a restart briefly forgets
-     * it.
+     * Whether this member may write the formats of this {@link ClusterVersion}. It must be able to
+     * read them even if not: a peer may learn of the new version earlier, and this member forgets
+     * the version for a moment when it restarts.
      */
     boolean hasVersion(int version) {
         return clusterVersion >= version;
     }
 
     /**
-     * Whether all members support times to live, counters and sets. That is also known if this
-     * keyspace already uses a feature of the same cluster version.
+     * Whether all members support times to live, counters and sets. Either the cluster version says
+     * so, or this keyspace already uses a feature that needs that version.
      */
     boolean hasTypes() {
         return hasVersion(ClusterVersion.WITH_RING_TYPES)

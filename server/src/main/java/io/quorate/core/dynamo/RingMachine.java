@@ -25,10 +25,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The Dynamo protocol's state machine for one member of a ring, whether or not it is a replica.
- * This class only dispatches, and checks the ring version of each message. {@link
- * RequestDispatcher} leads to the parts that serve clients, and {@link #tick} to those that work in
- * the background.
+ * The Dynamo protocol's state machine for one quorum keyspace on one member, whether or not that is
+ * a replica. This class only checks each message's ring version and dispatches inputs. Client
+ * requests start at {@link RequestDispatcher}, and background work at {@link #tick}.
  */
 public final class RingMachine implements Machine<RingInput, RingEffect> {
 

@@ -55,7 +55,7 @@ final class RowMerger {
         }
 
         /**
-         * Whether a merge has stored a write that the version vector lacks since the count began.
+         * Whether a write was stored during this count without being added to the version vector.
          */
         boolean hasStrays() {
             return hasStrays;
@@ -96,8 +96,8 @@ final class RowMerger {
 
     /**
      * Records that a full sync has merged the keys before {@code upTo} with a peer whose version
-     * vector is {@code clock}. Otherwise a third replica could resurrect a deleted key that has no
-     * row on either side.
+     * vector is {@code clock}. For those keys, the peer's writes now count as seen. Otherwise a
+     * stale third replica could resurrect a key whose tombstone is already gone.
      */
     void setFullSyncProgress(DotSet clock, Bytes upTo) {
         fullSyncClock = clock;
@@ -118,7 +118,8 @@ final class RowMerger {
      * Merges another version of a key's row, given with its full causal context, into the local
      * one.
      *
-     * @param writes ids of writes that the row includes, which are always marked as seen
+     * @param writes ids of writes in that row to add to the version vector, even if that leaves
+     *     many gaps
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
         Row before = buffer.row(key);
@@ -193,7 +194,7 @@ final class RowMerger {
                 && row.context().runCount() <= RowCodec.RUNS_MAX;
     }
 
-    /** Replaces the version vector, and deletes the change list entries that it no longer needs. */
+    /** Replaces the version vector, and trims the index from write ids to keys to match it. */
     void setClock(NodeClock next) {
         RingMetadata metadata = buffer.metadata();
         if (next.equals(metadata.clock()) || !next.fits()) return;

@@ -40,7 +40,7 @@ final class RowReplicator {
         this.ctx = ctx;
     }
 
-    /** Replicates a new write. {@code have} is this replica, or empty if its fsync is late. */
+    /** Replicates a new write. {@code have} lists this replica if it has fsynced the write. */
     void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Replication(key, row, Optional.of(dot), goal, then).begin(have);
     }

@@ -27,8 +27,8 @@ final class RowScrubber {
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * How long after a scrub this replica serves full syncs without scrubbing first. It must be
-     * long enough for the peer that asked to try other replicas and come back.
+     * For this long after a scrub, a peer's full sync starts without another scrub. A peer that
+     * timed out during the scrub needs this time to try other replicas and ask again.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
@@ -36,8 +36,8 @@ final class RowScrubber {
     private static final long NANOS_PER_BYTE = 120;
 
     /**
-     * A scrub adds stored writes to the version vector only while that has fewer ranges than this.
-     * The scrub finds them in key order, not in order of their ids, so each may add a range.
+     * A scrub stops adding write ids to the version vector once the vector has this many ranges. A
+     * scrub finds writes in key order, not in id order, so each one may add a range.
      */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
 
@@ -50,8 +50,8 @@ final class RowScrubber {
     private Optional<RowMerger.Recount> recount = Optional.empty();
 
     /**
-     * Whether this scrub also adds stored writes that the version vector lacks to that vector,
-     * because no peer has them.
+     * Whether this scrub also adds the ids of stored writes to the version vector. That is needed
+     * for writes that are in no replica's vector, as anti-entropy would never find them.
      */
     private boolean adopts;
 
@@ -67,7 +67,7 @@ final class RowScrubber {
         return fresh.isSet();
     }
 
-    /** Runs an action after a scrub, replacing any action that this peer has waiting. */
+    /** Runs an action for a peer after the next scrub. It replaces that peer's earlier action. */
     void scrubFor(NodeId peer, Runnable action) {
         waiting.put(peer, action);
         if (recount.isEmpty()) begin();

@@ -15,9 +15,8 @@ final class SyncBarrier {
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that still lack some of the awaited writes. The awaited writes are all those
-     * that were reported in the first call in which every replica was serving and had reported all
-     * that it stores.
+     * The replicas that still lack some of the awaited writes. The first call in which all replicas
+     * are serving and have complete reports fixes the awaited writes: the union of those reports.
      *
      * @param reports the latest report of every replica
      */

@@ -41,9 +41,9 @@ final class TombstonePruner {
     }
 
     /**
-     * The tombstones that can be dropped. Under last-writer-wins a delete also beats older values
-     * that it has not seen, so it stays until all peers have it and this replica has all their
-     * writes.
+     * The tombstones that can be dropped. Under last-writer-wins, an older value may still arrive
+     * and must lose to the delete. So the tombstone stays until all peers have it and this replica
+     * has all their writes.
      */
     private DotSet unneededDeletes(NodeClock clock) {
         DotSet deletes = clock.pruned();

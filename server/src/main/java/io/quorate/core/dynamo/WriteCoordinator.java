@@ -200,8 +200,8 @@ final class WriteCoordinator {
     }
 
     /**
-     * Replicates the waiting writes in order up to {@code last}. Order matters, since a row's
-     * causal context covers the earlier writes too.
+     * Replicates the waiting writes, oldest first, up to {@code last}. A later row sent first would
+     * tell replicas, by its causal context, that they have seen the earlier writes.
      */
     private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
         while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
@@ -238,9 +238,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Adds a write's id to the session. If the session also has writes from this replica's earlier
-     * starts, it gets all ids of those starts, so that its token holds one range instead of one per
-     * restart. That is skipped if it could hide a lost write.
+     * Adds a write's id to the session. If the session also wrote here before this replica
+     * restarted, all ids from before the restart are added too, except those of lost writes. The
+     * session token then holds one range of ids instead of one per restart.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 /**
  * Forwards a write to its coordinator: this member if possible, or else another replica. After a
  * timeout the write cannot be retried elsewhere, because it could be applied twice. So it goes only
- * to a replica that has just responded, if necessary to a probe.
+ * to a replica that has just responded; if none has, one is probed first.
  */
 final class WriteForwarder {
 
@@ -49,7 +49,7 @@ final class WriteForwarder {
     /**
      * Forwards a write.
      *
-     * @param observed the write's causal context, and the siblings in it that must survive
+     * @param observed what the writer has read: the causal context, and the values that it keeps
      */
     void begin(Write write, Row observed, CallContext callContext) {
         List<NodeId> replicas = ctx.peerSelector.alive(ctx.ring().replicas());
@@ -233,7 +233,7 @@ final class WriteForwarder {
             deadline.cancel();
         }
 
-        /** Forwards the write with 90% of the time left, so that the response returns in time. */
+        /** Forwards the write. Its timeout is 90% of the time left, to leave time for the reply. */
         void send(NodeId to) {
             long left = callContext.nanosLeft(ctx.timers);
             if (left == 0) {

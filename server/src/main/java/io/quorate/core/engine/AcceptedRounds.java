@@ -4,13 +4,13 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * Which entries of the journal (write-ahead log) are committed, and in which ballot rounds the
- * others were accepted. Paxos needs this, because it accepts entries in any order and more than
- * once.
+ * Which entries of the write-ahead log are committed, and in which ballot rounds the others were
+ * accepted. Paxos needs this, because it accepts entries in any order and more than once.
  *
- * @param learned the last commit index in the journal: Paxos' if there is one, else Raft's. Entries
+ * @param learned the last commit index in the log: Paxos' if there is one, else Raft's. Entries
  *     above Paxos' commit index are always loaded at startup
- * @param rounds by index, the rounds of later entries that were {@link JournalRecord.Reaccepted}
+ * @param rounds for each uncommitted entry that was accepted again in a later round: that round, by
+ *     index
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 

@@ -36,9 +36,9 @@ public sealed interface Effect {
     record Placed(LogId first, List<Long> requests) implements Effect {}
 
     /**
-     * This node is no longer the leader. The log decides what becomes of the commands that this
-     * node accepted but has not applied. If the entry applied at a command's index has the same
-     * term, it is that command. If it has another term, the command never takes effect.
+     * This node is no longer the leader. Commands that it appended but has not applied may still
+     * commit. Such a command took effect if the entry later applied at its index has the same term.
+     * If that entry has another term, the command never takes effect.
      */
     record LeadershipEnded() implements Effect {}
 

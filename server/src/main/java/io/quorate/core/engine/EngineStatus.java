@@ -41,8 +41,8 @@ public record EngineStatus(
         CANDIDATE,
         LEARNER,
         /**
-         * The node's journal lost records. Until the other members have replaced them, the node
-         * acts only as a learner, though quorums still count it as its membership says.
+         * The node's write-ahead log lost records. It neither votes nor leads until it has
+         * recovered them from other members. Quorum sizes do not change.
          */
         MENDING,
         /** The node is not a member: it was not added yet, or it was removed. */

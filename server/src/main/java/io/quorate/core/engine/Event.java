@@ -34,8 +34,8 @@ public sealed interface Event {
     record Removed(NodeId by) implements Event {}
 
     /**
-     * This node's journal lost records to corruption. The node enters a term in which it has
-     * promised nothing, and takes no part in elections until it is {@link Repaired}.
+     * This node's write-ahead log lost records to corruption. It moves to a term in which it cannot
+     * have voted, and takes no part in elections until it is {@link Repaired}.
      *
      * @param last the last entry that its log still has
      */

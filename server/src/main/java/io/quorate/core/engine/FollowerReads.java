@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 
 /**
  * A follower's side of ReadIndex (Raft thesis 6.4): the reads that wait for an index from the
- * leader. Each request has a unique id (its context), so it never accepts the response to an
- * earlier request, even one from before a restart. The engine sends and receives the messages.
+ * leader. Each request has a unique id, its "context". So a response to an earlier request, even
+ * one from before a restart, is never accepted. The engine sends and receives the messages.
  */
 public final class FollowerReads {
 

@@ -19,8 +19,8 @@ public final class ForcedMembership {
      */
     public static List<JournalRecord> records(
             NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
-        // Exceed the terms in the log as well as the stored current term: a snapshot can become
-        // durable before the current term is updated on disk.
+        // The new term must also exceed the terms in the log. They can be above the stored current
+        // term, if a snapshot became durable before that was updated.
         long highest = Math.max(found.hardState().round(), found.base().term());
         for (LogId id : found.skipped().lastOfTerms()) highest = Math.max(highest, id.term());
         for (Entry entry : found.tail()) highest = Math.max(highest, entry.term());

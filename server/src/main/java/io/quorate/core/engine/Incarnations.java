@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The incarnations (data directory ids) of this node and of each node that has connected to it. The
- * leader writes those that the membership lacks into the log. So every member recognizes a node
- * that lost its disk, even if it has never met that node before.
+ * The data directory ids ("incarnations") of this node and of each node that has connected to it.
+ * The leader records new ones in the replicated membership. So every member can tell when a node
+ * returns with a wiped disk, even if it has never met that node before.
  */
 public final class Incarnations {
 

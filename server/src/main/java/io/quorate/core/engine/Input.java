@@ -121,8 +121,8 @@ public sealed interface Input {
     record AnnounceCommit() implements Input {}
 
     /**
-     * Sets extra time after the election timeout before a peer's silence counts as a failure. It
-     * applies to running timers too, but not to leader leases.
+     * Extends the election timeout by this much, for a slow cluster. The extension applies to
+     * timers that are already running, but not to leader leases.
      */
     record TimeoutSlack(long nanos) implements Input {}
 

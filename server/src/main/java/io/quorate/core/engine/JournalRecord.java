@@ -27,8 +27,8 @@ public sealed interface JournalRecord {
     record Rebased(LogId base) implements JournalRecord {}
 
     /**
-     * The entries between two indexes, both included, were accepted again in a later round than the
-     * one in their ids (Paxos). Overwriting an entry cancels this for it.
+     * The entries from {@code first} to {@code last} were accepted again in this Paxos round, later
+     * than the one that first proposed them. It does not cover entries written afterwards.
      */
     record Reaccepted(long first, long last, long round) implements JournalRecord {}
 

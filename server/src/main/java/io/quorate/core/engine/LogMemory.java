@@ -13,7 +13,7 @@ import io.quorate.core.PeerBudgetShares;
  */
 public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetShares inflight) {
 
-    /** Empty shares of the same budgets, for another engine of the same node. */
+    /** New, empty shares of the same memory budgets, for another engine on this node. */
     public LogMemory newShares() {
         return new LogMemory(unapplied.newShare(), cached.newShare(), inflight.newShares());
     }

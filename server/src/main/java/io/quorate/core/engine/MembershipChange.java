@@ -98,8 +98,8 @@ public sealed interface MembershipChange {
                                 ? firstUnknown(members, before, ids)
                                 : Optional.of(new Refusal.ChangeInProgress());
                     }
-                    // Refuse to set the write quorum that a change under way already aims at.
-                    // Success would make a retrying caller think that the change is complete.
+                    // Refuse a write quorum that an unfinished change is already setting. Otherwise
+                    // a caller that retries would be told of success before the change is complete.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())
@@ -112,8 +112,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Making a voter a learner, even one that was being removed, counts as a site switchover:
-        // the node's other groups follow a demotion only when the count of switchovers grows.
+        // Turning a voter into a learner, even one that was being removed, counts as a switchover
+        // to another site. The node's other groups copy a demotion only if that count has grown.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

@@ -89,16 +89,15 @@ public final class ReadRounds {
     }
 
     /**
-     * Begins a round for the reads that have arrived. Under a lease, it serves them at once.
+     * Begins a heartbeat round for the waiting reads, or serves them at once under a lease.
      *
      * @param commitIndex must cover all that earlier leaders may have committed
      */
     public void beginRound(long commitIndex) {
         if (arrived.isEmpty()) return;
         if (lease.isHeld()) {
-            // The lease held when the event loop read the clock, which was after the reads arrived.
-            // So
-            // the response is linearizable even if this process pauses from here on.
+            // The lease was valid at a moment after these reads arrived. So the response is
+            // linearizable even if this process now pauses until the lease has expired.
             respond(arrived, OptionalLong.of(commitIndex));
         } else if (rounds.size() < roundsMax) {
             rounds.add(new Round(++lastRound, commitIndex, arrived));

@@ -6,18 +6,17 @@ import java.util.Optional;
 /**
  * The durable data with which a restarted engine begins.
  *
- * @param hardState the last durable hard state
+ * @param hardState the last durable term and vote, or promised ballot
  * @param base the last entry that the state machine has durably applied, which is committed
- * @param members the membership at the base: the last one that the state machine has applied, or
- *     the group's first one; empty for a node that waits to be added
- * @param skipped the entries between the base and the tail, if the journal holds too many to load;
- *     nothing if they are not known to follow the base
- * @param tail every later entry in the journal, ascending; contiguous for Raft
- * @param tailFollows whether the journal shows that the tail follows the base. It does not if a
- *     snapshot replaced the state machine and the journal ends before the base, or holds another
- *     entry there. For Raft such a tail conflicts with the committed log (section 7)
- * @param hole the gap in the journal that the engine has not repaired yet, if there is one. The
- *     tail then ends before the gap, as after a crash there
+ * @param members the membership as of that entry; empty for a node that waits to be added
+ * @param skipped the entries right after {@code base} that were not loaded, because there are too
+ *     many; none if they are not known to follow {@code base}
+ * @param tail every later entry in the write-ahead log, ascending; contiguous for Raft
+ * @param tailFollows whether {@code tail} continues from {@code base}. False if a snapshot was
+ *     installed and the log ends before {@code base} or has another entry there. For Raft such a
+ *     tail conflicts with the committed log (section 7)
+ * @param hole the place where corruption cut off the log, until that is repaired. The tail then
+ *     ends before that place
  * @param acceptedRounds which entries are known to be committed, and in which rounds the others
  *     were accepted
  */

@@ -17,7 +17,7 @@ public final class TransfereeOrder implements Comparator<NodeId> {
         this.last = self;
     }
 
-    /** Records the leader's own choice of a target, after which the order then starts. */
+    /** Records the transfer target that the leader chose. The next choice starts after it. */
     public void chose(NodeId transferee) {
         last = transferee;
     }

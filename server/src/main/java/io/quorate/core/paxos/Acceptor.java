@@ -36,14 +36,14 @@ final class Acceptor {
         this.storage = storage;
         this.stickiness = stickiness;
         promised = new Ballot(recovered.hardState().round(), recovered.hardState().node());
-        // If corruption left a hole in the journal, the lost records may have promised any round up
-        // to the hole's round, to any node.
+        // If corruption destroyed journal records, assume that they promised the highest round that
+        // they could have, to an unknown node.
         long lostRound = recovered.hole().map(JournalHole::round).orElse(-1L);
         if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
             open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
-            // A crash may have lost the record that this value is chosen. The value then counts as
-            // a vote, so raise the promised round to at least the value's round.
+            // This value may have been copied from a peer as chosen, with the record of that lost
+            // in a crash. It then counts as accepted, so its round must count as promised.
             if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());
@@ -85,9 +85,10 @@ final class Acceptor {
     /**
      * Accepts the values of consecutive slots in the promised ballot.
      *
-     * <p>On disk, a value counts as accepted in the round that first proposed it, until a second
-     * record names the actual round. So a value that is already stored is never rewritten: a crash
-     * between the two records would lower the round of a vote that may have helped to choose it.
+     * <p>The journal stores a value with the round that first proposed it, and a later accepting
+     * round in a second record. A value that is already stored gets only the second record. If it
+     * were written again, a crash between the two records would lower the round of a vote that may
+     * have helped to choose it.
      */
     void accept(List<Entry> values) {
         long round = promised.round();

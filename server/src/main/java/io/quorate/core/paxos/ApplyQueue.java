@@ -24,7 +24,7 @@ final class ApplyQueue {
     private long applied;
     private boolean isStateDiscarded;
 
-    /** The ticket of the pending journal read for the next values; 0 if there is none. */
+    /** The id of the pending read of the next values from the journal; 0 if there is none. */
     private long fetchTicket;
 
     ApplyQueue(PaxosContext context, Learner learner, LogId base) {

@@ -24,9 +24,9 @@ final class CatchUpClient {
     private record Source(NodeId id, long learned, long heardAtNanos) {}
 
     /**
-     * A pending request for a chunk.
+     * A pending request for a chunk of chosen values.
      *
-     * @param sinceNanos when the chunk was first requested, unless that request was lost
+     * @param sinceNanos when the chunk was first requested; reset if that request was lost
      * @param dueNanos if another message from the asked node arrives after this time, the chunk
      *     counts as lost
      */

@@ -23,7 +23,7 @@ final class CatchUpServer {
     /** The pause before a failed snapshot transfer is retried, since a disk may be full. */
     private static final long SNAPSHOT_RETRY_NANOS = 1_000_000_000;
 
-    /** A chunk's size is the in-flight byte limit per member divided by this. */
+    /** How many catch-up chunks fit into the limit on bytes in flight to one member. */
     private static final int CHUNKS_IN_FLIGHT = 8;
 
     private final PaxosContext context;
@@ -77,7 +77,7 @@ final class CatchUpServer {
         if (snapshotsInFlight.add(requester)) context.emit(new Effect.SendSnapshot(requester));
     }
 
-    /** Pauses snapshots to this node, so that its delayed requests do not start another. */
+    /** Briefly blocks snapshots to the requester, so that its stale requests start no other. */
     void snapshotEnded(NodeId requester, Optional<LogId> base) {
         if (!snapshotsInFlight.remove(requester)) return;
         long pause = base.isPresent() ? context.config.heartbeatNanos() : SNAPSHOT_RETRY_NANOS;

@@ -20,8 +20,9 @@ import java.util.TreeMap;
  *
  * <p>A membership entry is a barrier (a "stop sign"). It is proposed only when all slots below it
  * are chosen, and nothing above it is proposed until it is chosen itself. Choosing it needs a write
- * quorum of the old voters and one of the new. So no lower ballot can pass phase 1 with the new
- * voters, and the ballot that first proposed the membership may continue without another phase 1.
+ * quorum of the old voters and one of the new. That quorum of new voters has then promised this
+ * ballot, and blocks all lower ones. So the ballot that first proposed the membership may continue
+ * without another phase 1.
  */
 final class Commander {
 
@@ -122,7 +123,7 @@ final class Commander {
         }
     }
 
-    /** Whether the votes of these nodes choose the next slot. */
+    /** Whether these acceptors form the quorum that the next slot needs. */
     boolean decide(Set<NodeId> acceptors) {
         if (isAtStopSign() && !Synod.isChosen(stopSign.get().quorums(), acceptors)) return false;
         return Synod.isChosen(learner.quorums(), acceptors);

@@ -30,7 +30,7 @@ final class CommitIndexRecorder {
         durable = learner.learned();
     }
 
-    /** Persists the commit index at startup. That also marks the log as one that may have gaps. */
+    /** Persists the commit index at startup. The record also marks this as a Paxos log. */
     void start() {
         record();
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 final class Follower {
 
-    /** A lagging node buffers only 1/16 of the usual bytes, as it may wait long for a snapshot. */
+    /** A lagging node buffers 1/16 of the usual bytes, as it may hold them until a snapshot. */
     private static final int LAGGING_DIVISOR = 16;
 
     final FollowerReads reads;
@@ -28,7 +28,7 @@ final class Follower {
     private final Learner learner;
     private Optional<NodeId> leader = Optional.empty();
 
-    // The state of the last ballot from which this node has received an Accept.
+    // These fields describe the last ballot from which this node has received an Accept.
     private long round;
     private SlotRangeSet accepted = new SlotRangeSet();
 
@@ -51,8 +51,8 @@ final class Follower {
     }
 
     /**
-     * The highest slot that the leader has chosen and this node has not accepted, so that one
-     * catch-up request covers all gaps. Unbounded if this node is not lagging.
+     * The highest chosen slot whose value this node lacks, which is where a catch-up request should
+     * end. {@code Long.MAX_VALUE} if this node is not behind the leader.
      */
     long lastLacking() {
         return lags() ? accepted.lastMissing(chosen) : Long.MAX_VALUE;

@@ -9,14 +9,14 @@ import io.quorate.core.engine.RecoveredState;
 import java.util.Optional;
 
 /**
- * The repair of an acceptor whose journal lost records to corruption (a hole). The acceptor may
- * have lost votes, so it responds to no Prepare. It accepts only in ballots above the hole's round,
- * in which it cannot have promised anything.
+ * The repair of an acceptor whose journal lost records to corruption. It may have lost votes, so it
+ * responds to no Prepare. It accepts only ballots above the highest round that the lost records
+ * could have promised.
  *
- * <p>The leader of such a ballot ran phase 1 without this node, so every value chosen with a lost
- * vote lies below the leader's opening no-op. The node is repaired once it has learned all slots up
- * to there. Accepting a later slot is not enough, because that says nothing about the slots before
- * it.
+ * <p>The leader of such a ballot ran phase 1 without this node. So every value that a lost vote
+ * helped to choose lies below that leader's first no-op. The node is repaired once it has learned
+ * all slots up to that no-op. Accepting a later slot is not enough, because that says nothing about
+ * the slots before it.
  */
 final class JournalRepair {
 

@@ -28,7 +28,7 @@ final class LeaderStickiness {
         this.earlierLeaseNanos = earlierLeaseNanos;
     }
 
-    /** Assumes that a lease was granted just now, as the time of the last one is not stored. */
+    /** At startup, assumes that a lease was just granted, since grant times are not persisted. */
     void start() {
         formerLeasesEndNanos = context.nowNanos() + earlierLeaseNanos;
     }
@@ -67,8 +67,8 @@ final class LeaderStickiness {
     }
 
     /**
-     * Whether to ignore a proposer. The last leader's own lease does not block it: by asking for a
-     * new ballot, it gives that lease up.
+     * Whether to ignore a proposer, because of a live leader or a lease. A lease never blocks its
+     * own holder, which gives it up by asking for a new ballot.
      */
     boolean ignores(NodeId proposer) {
         if (isLastLeader(proposer)) return !context.isDue(formerLeasesEndNanos);

@@ -24,9 +24,9 @@ import java.util.Set;
  * gets that membership chosen, and the new members decide about the next ballot.
  *
  * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So every
- * later leader's opening lies above this one, and turns the commands that it did not find into
- * {@code NoOpFiller}s. Otherwise a third leader could find this opening and its commands above the
- * second leader's writes, and the old commands would undo those writes.
+ * later leader finds this opening and puts its own above it, which voids the commands that it did
+ * not find (see {@code NoOpFiller}). Otherwise a second leader could miss this ballot entirely and
+ * write to lower slots. A third could then recover the old commands, which would undo those writes.
  */
 final class Leadership {
 
@@ -125,19 +125,19 @@ final class Leadership {
     }
 
     /**
-     * Whether this ballot may continue after the node has learned a value from a peer. The ballot
-     * must have proposed the same value, because its acceptors treat their votes as chosen up to
-     * the leader's commit index.
+     * Whether this ballot may continue after learning this chosen value from a peer. It may only if
+     * it proposed the same value in that slot. Otherwise its followers would take their different
+     * value for chosen once the leader's commit index passes the slot.
      */
     boolean agreesWith(Entry chosen) {
         return chosen.index() < opening && roles.acceptor().open.find(chosen.id()).isPresent();
     }
 
     /**
-     * Whether to keep leading although an acceptor has refused this ballot. With a small write
-     * quorum, this ballot may still commit when no new one could pass phase 1. A refusing acceptor
-     * counts toward a new phase 1 only if it sends pre-vote polls. One that is repairing its
-     * journal sends none, and would promise nothing.
+     * Whether to keep leading although an acceptor has refused this ballot. The leader stays if it
+     * can still commit but too few nodes are up to elect another, which is possible with a write
+     * quorum below a majority. A refusing acceptor counts as up only if it sends pre-votes; one
+     * that is repairing its journal sends none.
      */
     boolean survivesRefusalBy(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);
@@ -173,8 +173,8 @@ final class Leadership {
 
     /**
      * Serves reads; the leader must have learned all that earlier ballots may have chosen. It
-     * checks for confirmed read rounds twice: first to make room for a new round, and again in case
-     * the new round needs no peer's response.
+     * checks for confirmed heartbeat rounds before starting one, to stay within their limit, and
+     * again afterwards, in case the new round needs no peer's response.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);

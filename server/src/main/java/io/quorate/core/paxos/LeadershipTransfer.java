@@ -105,9 +105,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Sends TakeOver only once the transfer target has caught up, since nobody would lead while it
-     * did so. Unless the caller named the target, a lagging target is replaced by a better one. The
-     * replacement waits a moment, because a new leader has had no responses to compare yet.
+     * Sends TakeOver once the transfer target has caught up; if sent earlier, the group would have
+     * no leader during the catch-up. A lagging target is replaced, unless the caller named it. That
+     * happens after a short wait, so that a new leader knows its peers' progress.
      */
     void sendTakeOverWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;
@@ -127,7 +127,7 @@ final class LeadershipTransfer {
         return transferee.orElseThrow().learned() < learnedAtBegin;
     }
 
-    /** Whether this node was sent TakeOver, and the transfer has not timed out yet. */
+    /** Whether the given node was sent TakeOver, and the transfer has not timed out yet. */
     boolean sentTakeOverTo(NodeId node) {
         return stage == Stage.TOLD && transferee().equals(Optional.of(node));
     }

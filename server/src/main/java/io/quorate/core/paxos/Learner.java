@@ -56,7 +56,7 @@ final class Learner {
         for (Entry value : recovered.skipped().memberships())
             configuration = Configuration.of(value);
         while (open.first() <= learned) move(open.at(open.first()).orElseThrow());
-        // The state may come from a snapshot that the journal has no record of.
+        // The state machine is ahead of the journal, so it may come from an installed snapshot.
         if (recovered.acceptedRounds().learned() < base) supersede(base);
     }
 
@@ -106,7 +106,7 @@ final class Learner {
         return configuration.quorums();
     }
 
-    /** Learns the next slots up to {@code last}, while they were accepted in this round. */
+    /** Marks the next slots up to {@code last} as chosen, until one lacks a vote in this round. */
     void learnAccepted(long round, long last) {
         while (learned < last) {
             Optional<StoredValue> next = open.at(learned + 1);
@@ -153,8 +153,8 @@ final class Learner {
         supersede(base);
         if (members.isEmpty()) return;
         if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
-        // Record the membership at the snapshot's slot even if it looks unchanged. This voids older
-        // promises, since the members may have changed and changed back.
+        // Update the membership's slot even if the members look the same, since they may have
+        // changed and changed back. A phase 1 in progress then starts over.
         configuration = new Configuration(base, members);
     }
 

@@ -65,8 +65,8 @@ final class MessageValidator {
     }
 
     /**
-     * Checks that a promise's votes ascend and are not too far ahead. The limit is doubled, because
-     * a crash may set back the acceptor's commit index.
+     * Checks that a promise's votes ascend, and are not too far above its commit index. Twice the
+     * usual distance is allowed, because a crash may set back an acceptor's commit index.
      */
     private static boolean hasValidRuns(Promise promise) {
         long last = Math.max(promise.learned(), promise.from() - 1);

@@ -53,8 +53,8 @@ public final class PaxosEngine implements Engine {
     private boolean isStarted;
 
     /**
-     * @param self the node's own id; a node that is no member waits to be added
-     * @param recovered what is on its disk, and the members at its base
+     * @param self the node's own id; a node that is not a member waits to be added
+     * @param recovered its durable state, including the membership as of the last applied entry
      * @param random decides how long the node waits; seeded by the caller
      * @param memory its shares of the node's memory
      */

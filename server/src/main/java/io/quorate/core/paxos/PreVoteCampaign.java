@@ -33,17 +33,17 @@ final class PreVoteCampaign {
     private final Learner learner;
     private final RandomGenerator random;
 
-    /** The voters that would promise, with how far each has learned. */
+    /** The voters that granted the pre-vote, with their commit indexes. */
     private final TreeMap<NodeId, Long> willing = new TreeMap<>();
 
-    /** The round that each of the other willing voters has promised. */
+    /** For each peer that granted the pre-vote, the highest round that it has promised. */
     private final TreeMap<NodeId, Long> promises = new TreeMap<>();
 
     private long deadlineNanos;
 
     /**
-     * The length of the current election wait. The extra timeout for a slow cluster ({@code
-     * Input.TimeoutSlack}) is scaled in proportion; 0 if none is added.
+     * The length of the current election wait; 0 for an immediate campaign. A wait of half an
+     * election timeout gets half of the extension for slow clusters, and so on.
      */
     private long waitNanos;
 
@@ -87,7 +87,7 @@ final class PreVoteCampaign {
                 context.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
     }
 
-    /** Restarts the election timer in full while phase 1 progresses, as it waits for fsyncs. */
+    /** Gives phase 1 a full election timeout from now, since its promises wait for fsyncs. */
     void awaitBallot() {
         willing.clear();
         waitAtLeast(context.config.timeoutNanos());

@@ -21,7 +21,7 @@ final class Progress {
     private long sentLearned = -1;
     private long sentRound;
 
-    /** The catch-up target: a past commit index, renewed each time the member reaches it. */
+    /** The commit index that the member must reach next. Timing that shows if it keeps up. */
     private long goal;
 
     private long goalSetNanos;

@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
  * takes through phase 1, and a {@link Leadership} uses until a higher ballot comes. Any voter may
  * lead, even with an incomplete log.
  *
- * <p>With a small write quorum, a ballot may still commit when no new one could pass phase 1. So a
- * leader that steps down keeps its ballot. If its next pre-vote fails, but finds a write quorum
- * that has promised no later ballot, it resumes the old one. That needs no phase 1: to the
+ * <p>With a write quorum below a majority, enough nodes may be up to commit but too few for phase
+ * 1. So a leader that steps down keeps its ballot. If its next pre-vote fails, but finds a write
+ * quorum that has promised no later ballot, it resumes the old one. That needs no phase 1: to the
  * acceptors, the proposer was only slow.
  */
 final class Proposer {
@@ -94,8 +94,8 @@ final class Proposer {
     }
 
     /**
-     * Resumes the ballot of this node's last leadership, if the failed pre-vote has found a write
-     * quorum that still honours it.
+     * After a failed pre-vote, resumes this node's previous ballot if a write quorum of acceptors
+     * has promised no later one.
      */
     private boolean tryResume() {
         // Do not resume if values were learned meanwhile: they may differ from this ballot's.
@@ -239,8 +239,9 @@ final class Proposer {
     }
 
     /**
-     * Handles a refusal of this node's ballot. A deposed leader campaigns at once, as its acceptors
-     * may still ignore other proposers. A proposer in phase 1 backs off, to let its rival finish.
+     * Handles a refusal of this node's ballot. A leader steps down and campaigns at once: its
+     * followers may still be ignoring other proposers. A proposer in phase 1 backs off, to let its
+     * rival finish.
      */
     void receive(NodeId from, Refused refused) {
         highestRound = Math.max(highestRound, refused.promised());

@@ -20,9 +20,9 @@ import java.util.TreeSet;
  * records the progress of a change, so the next leader continues it.
  *
  * <p>Each step waits until a write quorum has durably learned the previous one. From then on every
- * phase 1 reaches a node that knows that step, so the earlier voters are never needed again. A new
- * write quorum then also holds the whole log, which only old quorums may have chosen. So every
- * change of the voters or of the write quorum is complete only after that last entry.
+ * phase 1 reaches a node that knows that step, so the earlier voters are never needed again. The
+ * wait also ensures that a quorum under the new rules holds the whole log. So a change of the
+ * voters or of the write quorum is complete only after the last entry.
  */
 final class Reconfiguration {
 
@@ -40,7 +40,7 @@ final class Reconfiguration {
     /** The response to send once the first membership entry of the requested change is chosen. */
     private Optional<Effect.Reconfigured> response = Optional.empty();
 
-    /** Whether the write quorum is changing, so that the response awaits the whole change. */
+    /** Whether the write quorum is changing. If so, the response waits for the last step. */
     private boolean changesWriteQuorum;
 
     Reconfiguration(Roles roles, ProgressTracker peers, Commander commander) {
@@ -68,8 +68,8 @@ final class Reconfiguration {
         Optional<Refusal> invalid = target.whyNotFrom(learner.members());
         if (invalid.isPresent()) return invalid;
         Members begun = learner.members().towards(target);
-        // The change's first membership entry may still contain dead voters. So require an election
-        // quorum under it only if there is one now.
+        // Refuse a change whose first step would leave too few live voters to elect a leader,
+        // unless there are too few already.
         boolean isNoWorse = couldElect(firstStep(begun)) || !couldElect(learner.members());
         boolean keepsQuorum =
                 isNoWorse

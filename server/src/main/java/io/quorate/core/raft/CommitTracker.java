@@ -19,7 +19,7 @@ final class CommitTracker {
     /** The size limit of one batch for the state machine. A single entry may exceed it. */
     static final int APPLY_BYTES_MAX = 4 << 20;
 
-    /** The cache limit for entries that all members hold, which only a new member needs. */
+    /** The bytes to keep cached of entries that all members have. Only a new member needs them. */
     private static final int HELD_BY_ALL_BYTES_MAX = 32 << 10;
 
     private final RaftState state;
@@ -29,7 +29,7 @@ final class CommitTracker {
     private long releasedIndex;
     private boolean isStateDiscarded;
 
-    /** The ticket of the pending journal read of entries to apply; 0 if there is none. */
+    /** The id of the pending journal read of entries to apply; 0 if there is none. */
     private long fetchTicket;
 
     /** The memory reserved for entries that are being read from the journal or applied. */

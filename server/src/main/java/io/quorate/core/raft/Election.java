@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  */
 final class Election {
 
-    /** This many first attempts of an election use shorter timeouts, to end split votes soon. */
+    /** How many attempts of an election use shorter timeouts, to resolve split votes sooner. */
     private static final int ATTEMPTS_SHORTER = 2;
 
     /**
@@ -50,8 +50,8 @@ final class Election {
     private long deadlineNanos;
 
     /**
-     * The share, in quarters, of the extra timeout for a slow cluster ({@code Input.TimeoutSlack})
-     * that is added to the election deadline.
+     * How much of the timeout extension for slow clusters ({@code Input.TimeoutSlack}) is added to
+     * the current election deadline, in quarters: from 0 for none to 4 for all of it.
      */
     private int slackQuarters;
 
@@ -143,8 +143,8 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. A node whose disk is stalled never campaigns. A learner does
-     * only if its newer log blocks a candidate that still counts it as a voter.
+     * Whether it is time to campaign. A node whose disk is stalled never does. A learner does only
+     * to end a deadlock: a candidate needs its vote, but has an older log than the learner.
      */
     boolean isDue() {
         return !state.isLeader()
@@ -188,8 +188,7 @@ final class Election {
     /**
      * "To begin an election, a follower increments its current term and transitions to candidate
      * state. It then votes for itself and issues RequestVote RPCs in parallel" (section 5.2). Its
-     * vote for itself is a promise like any other. It counts, and the requests leave, once it is
-     * durable.
+     * own vote counts, and the requests are sent, only once that vote is on disk.
      */
     void campaign() {
         campaign(new RequestVote(state.currentTerm() + 1, state.log.last()));
@@ -294,8 +293,8 @@ final class Election {
     }
 
     /**
-     * Whether a RequestVote is considered at all. While a leader is live, only that of a leadership
-     * transfer's target is.
+     * Whether to consider a RequestVote. While a leader is live, only requests that are part of a
+     * leadership transfer are considered.
      */
     boolean isAdmitted(RequestVote request) {
         return request.isTransfer() || !isSticky();

@@ -23,7 +23,7 @@ final class Follower {
     private final CommitTracker commitTracker;
     private Optional<Acknowledgement> waiting = Optional.empty();
 
-    /** The term and the ReadIndex round of the last response, so that no round is echoed twice. */
+    /** The term and ReadIndex round last acknowledged. Only a newer round is answered early. */
     private long ackedTerm;
 
     private long ackedRound;
@@ -33,7 +33,7 @@ final class Follower {
         this.commitTracker = commitTracker;
     }
 
-    /** Why no correct leader would send this message, as with entries out of order; else empty. */
+    /** What is invalid about this message, such as entries out of order; empty if nothing is. */
     static Optional<String> whyMalformed(AppendEntries message) {
         LogId prev = message.prevLog();
         if (prev.index() < 0 || prev.term() < 0 || prev.term() > message.term()) {
@@ -70,9 +70,9 @@ final class Follower {
     }
 
     /**
-     * Responds to an old leader with the current term (Figure 2, receiver rule 1). The response
-     * echoes no read round: the sender may have restarted and become leader of the current term,
-     * with new round numbers.
+     * Responds to an old leader with the current term (Figure 2, receiver rule 1). It does not echo
+     * the ReadIndex round number. The sender may since have become leader of the current term, and
+     * would take the old number as confirming new reads.
      */
     void rejectStaleTerm(NodeId from) {
         state.effects.send(

@@ -6,15 +6,14 @@ import java.util.Optional;
 
 /**
  * The repair of a server whose journal lost records to corruption. The server may have voted in any
- * term up to a known one (that of the "hole"), and may have acknowledged entries that it has lost.
- * So it enters the next term, in which it has promised nothing. It neither votes nor leads until
- * its log has an entry of such a term.
+ * term up to a known term T, and may have acknowledged entries that it has lost. So it enters term
+ * T + 1, and neither votes nor leads until its log has an entry of a term above T.
  *
- * <p>That is enough. A leader of a term after the hole was elected without this server. By Leader
- * Completeness, which holds among the other servers, it has every entry that was or will be
- * committed with a lost acknowledgement. When this server's log ends with an entry of that leader's
- * term, it equals the leader's log up to there (Log Matching), and so it has these entries too. An
- * acknowledgement before that point only claims that the entries are on this disk, like any other.
+ * <p>That is enough. A leader of a term above T was elected without this server. By Leader
+ * Completeness among the other servers, that leader has every entry that was or will be committed
+ * with a lost acknowledgement. Once this server's log ends with an entry of that leader's term, it
+ * equals the leader's log up to there (Log Matching), and so has those entries too. Until then the
+ * server may still acknowledge entries, since that only says that they are on its disk.
  */
 final class JournalRepair {
 

@@ -35,9 +35,9 @@ final class LeadershipTransfer {
             boolean isTimeoutNowSent) {
 
         /**
-         * Marks TimeoutNow as sent, and extends the transfer's deadline by {@code slackNanos}. A
-         * busy target may campaign late; if the leader had resumed writes by then, the target would
-         * depose it and, lacking those writes, lose the election.
+         * Marks TimeoutNow as sent, and extends the transfer's deadline by {@code slackNanos} in
+         * case the target is slow. If the leader resumed writes first, a late campaign would depose
+         * it, and then fail because the target lacks those writes.
          */
         ActiveTransfer withTimeoutNowSent(long slackNanos) {
             return new ActiveTransfer(

@@ -34,9 +34,8 @@ final class Progress {
     private long matchIndex;
 
     /**
-     * The message size limit, which doubles with each acknowledgement (slow start). Heartbeats wait
-     * behind entries, so on a slow link a large first message would cost every new leader its
-     * leadership.
+     * The message size limit, which doubles with each acknowledgement (slow start). On a slow link,
+     * a large first message would delay the heartbeats behind it, and so trigger a new election.
      */
     private int messageBytes = SLOW_START_BYTES;
 
@@ -52,7 +51,7 @@ final class Progress {
     private long sentAtNanos;
     private long sentCommit;
 
-    /** The highest commit index that the follower can have adopted: it needs the entries too. */
+    /** The highest commit index that the follower can know, given the entries it was sent. */
     private long provenCommit;
 
     private long sentRound;
@@ -61,7 +60,7 @@ final class Progress {
     /** Until this time, on the leader's clock, the follower has promised not to vote (a lease). */
     private long promisedUntilNanos;
 
-    /** The last entry read from the journal for this follower: the next message's prevLog. */
+    /** The last entry read from disk for this follower, used as the next prevLogIndex and term. */
     private LogId fetchedLast = LogId.NONE;
 
     private long fetchTicket = NO_TICKET;
@@ -185,8 +184,8 @@ final class Progress {
 
     /**
      * Records that the follower's log is durable and matches up to this index. matchIndex never
-     * falls. A probe succeeds once all of its entries match. If a follower that is being sent a
-     * snapshot advances, it has the snapshot or does not need it.
+     * falls. Probing ends once all entries of the probe match. Progress also ends a wait for a
+     * snapshot: the follower has installed it or does not need it.
      */
     void matched(long nowNanos, long index) {
         if (index <= matchIndex) return;

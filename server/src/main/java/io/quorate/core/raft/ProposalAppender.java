@@ -55,8 +55,8 @@ final class ProposalAppender {
     }
 
     /**
-     * Whether a command fits the limits. An oversized one, which could never be sent, is refused as
-     * overload too: callers have far lower size limits, so it needs no error of its own.
+     * Whether a command fits the limits. One that is too large to send is also reported as
+     * overload. It has no error of its own, because callers enforce far lower size limits.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

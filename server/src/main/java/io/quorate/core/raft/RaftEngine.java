@@ -34,12 +34,11 @@ import java.util.random.RandomGenerator;
 
 /**
  * A Raft server (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
- * extended version, and Ongaro's thesis). This class passes each input to the part that owns the
- * state, applies the term rule, and changes roles. The parts do the rest.
+ * extended version, and Ongaro's thesis). This class adopts higher terms, changes roles, and passes
+ * each input to the class that handles it.
  *
- * <p>The engine gathers the effects of all inputs of an event loop iteration. At its end, the
- * engine emits writes, messages with entries, promises and applies, in the order that durability
- * requires.
+ * <p>The engine batches the work of one event loop iteration. At the end of the iteration it emits
+ * disk writes, messages and entries to apply, in the order that durability requires.
  */
 public final class RaftEngine implements Engine {
 
@@ -60,8 +59,8 @@ public final class RaftEngine implements Engine {
     private boolean isStarted;
 
     /**
-     * @param self the server's own id; a server that is no member waits to be added
-     * @param recovered what is on its disk, and the members at its base
+     * @param self the server's own id; a server that is not a member waits to be added
+     * @param recovered its durable state, including the membership as of the last applied entry
      * @param random decides only the election timeouts; seeded by the caller
      */
     public RaftEngine(
@@ -287,7 +286,7 @@ public final class RaftEngine implements Engine {
 
     /**
      * InstallSnapshot RPC, receiver (Figure 13), from rule 5 on: the snapshot is installed. Its
-     * base is committed, whatever this server knew before.
+     * last included entry, {@code base}, is now known to be committed.
      */
     private void snapshotInstalled(LogId base, Members members) {
         InvariantViolation.require(

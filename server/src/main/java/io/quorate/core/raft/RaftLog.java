@@ -15,8 +15,8 @@ import java.util.Optional;
 /**
  * The log (Figure 2). Its newest part is in memory, from the entry after {@link #base} on. It
  * tracks which entries were submitted to the disk, which are durable, and which are applied.
- * Applied entries may be evicted from memory, oldest first; so may durable ones while nothing can
- * be applied.
+ * Applied entries may be evicted from memory, oldest first. While the state machine waits for a
+ * snapshot, durable entries may be evicted too.
  *
  * <p>The entries are in a circular buffer, in which an index has the slot {@code index & mask}, so
  * appending allocates nothing.
@@ -157,8 +157,8 @@ final class RaftLog {
     }
 
     /**
-     * Deletes the entry at an index and all that follow it (section 5.3). Earlier writes of them do
-     * not count any more.
+     * Deletes the entry at an index and all that follow it (section 5.3). Disk writes still in
+     * flight no longer make those indexes durable.
      */
     void truncate(long from) {
         InvariantViolation.require(
@@ -249,7 +249,7 @@ final class RaftLog {
         return bytes;
     }
 
-    /** Evicts durable entries from memory, down to a size, while nothing can be applied. */
+    /** Evicts durable entries, applied or not, while the state machine awaits a snapshot. */
     void unload(long bytesMax) {
         while (cachedBytes > bytesMax && base.index() < durableIndex) {
             if (unloaded.isEmpty()) unloaded.beginAfter(base);

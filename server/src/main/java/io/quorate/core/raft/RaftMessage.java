@@ -83,15 +83,14 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * AppendEntries RPC, results (Figure 2).
      *
-     * @param matchIndex if successful: the log here is durable and agrees with the leader's up to
-     *     this index; 0 claims nothing
-     * @param round the round of the message that is acknowledged
-     * @param rejectedIndex if not successful: {@code prevLog.index()} of the message; 0 if the
-     *     message was of a term that has passed
-     * @param agreement if not successful: the last entry here, at or before the rejected index,
-     *     whose term is not above the rejected one: nothing after it can agree
-     * @param promiseNanos for how long, from the message that is acknowledged, the sender elects
-     *     nobody except the target of a leadership transfer; 0 if it promises nothing
+     * @param matchIndex if successful: the follower's log is durable and agrees with the leader's
+     *     up to this index; 0 claims nothing
+     * @param round the ReadIndex heartbeat round of the acknowledged message
+     * @param rejectedIndex if not successful: the message's prevLogIndex; 0 if its term was stale
+     * @param agreement if not successful: the last entry at which the logs may still agree. It is
+     *     the follower's last entry with at most the rejected index and term
+     * @param promiseNanos the lease: for how long after receiving the message the follower votes
+     *     for nobody but the target of a leadership transfer; 0 if none
      */
     record AppendEntriesReply(
             long term,
@@ -139,8 +138,8 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * The response to a {@link ReadIndex}.
      *
-     * @param confirmed whether the sender was the leader after the request had come
-     * @param index if confirmed: a state that has applied it is recent enough
+     * @param confirmed whether the sender has confirmed its leadership since the request arrived
+     * @param index if confirmed: the read may be served once this index is applied
      */
     record ReadIndexReply(long term, long context, boolean confirmed, long index)
             implements RaftMessage {}

@@ -43,9 +43,9 @@ final class RaftState {
     long slackNanos;
 
     /**
-     * Whether this learner has refused its vote to a candidate with an older log. The candidate
-     * needs that vote, because its log has an uncommitted joint membership in which this node is a
-     * voter. Only a leader can remove that entry, so this learner may campaign to end the deadlock.
+     * Whether this learner has refused its vote to a candidate with an older log. That candidate
+     * still counts this node as a voter, because of an uncommitted membership entry in its log, and
+     * may be unable to win without it. So this learner may campaign to end the deadlock.
      */
     boolean blocksElection;
 
@@ -64,7 +64,7 @@ final class RaftState {
     private long commitIndex;
     private long committedAtNanos;
 
-    /** Followers wait for commits up to this index, so those are announced without delay. */
+    /** Commits up to this index are sent to followers at once, as they are waiting for them. */
     long announcedIndex;
 
     RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
@@ -81,8 +81,8 @@ final class RaftState {
             }
         }
         HardState hardState = recovered.hardState();
-        // Raise the term if a snapshot became durable before its term did, or if corruption may
-        // have lost a vote. This server has not voted in the raised term.
+        // Raise the term if a crash left the snapshot's term above the stored one, or if corruption
+        // may have lost a vote. This server has not voted in the raised term.
         long impliedTerm =
                 Math.max(recovered.base().term(), JournalRepair.firstTerm(recovered.hole()));
         boolean isTermImplied = impliedTerm > hardState.round();
@@ -161,9 +161,8 @@ final class RaftState {
     }
 
     /**
-     * Whether this node may campaign. A non-voter may if it votes in the previous membership and
-     * the latest one can still be truncated, since it may be the only node that the others can
-     * elect (thesis 4.2.2).
+     * Whether this node may campaign. A node that an uncommitted membership has removed or demoted
+     * still may, since it may be the only node that the others can elect (thesis 4.2.2).
      */
     boolean mayCampaign() {
         if (repair.isUnderWay()) return false;

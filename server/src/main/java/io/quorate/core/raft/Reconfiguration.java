@@ -34,8 +34,8 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A requested membership change that waits for the previous membership entry to commit. It is
-     * not refused, because that entry only records the members' data directory ids.
+     * A requested membership change that waits for the previous membership entry to commit.
+     * Normally it would be refused, but that entry only records the members' data directory ids.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
@@ -112,7 +112,10 @@ final class Reconfiguration {
         return keepsQuorum(target) ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
-    /** Whether an entry of this term is committed. Until then, even a non-voter keeps leading. */
+    /**
+     * Whether this leader has committed an entry of its own term. Until then it keeps leading even
+     * if it is no longer a voter.
+     */
     boolean hasBegun() {
         return state.commitIndex() >= termStartIndex;
     }
@@ -153,9 +156,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Writes the incarnations (data directory ids) that the membership lacks into the log. This is
-     * a separate entry under the rules of every other membership, and changes no quorum. It does
-     * nothing during joint consensus, because another membership entry will soon follow.
+     * Appends a membership entry that records any newly known data directory ids (incarnations). It
+     * follows the usual rules for membership entries, but changes no quorum. Skipped during joint
+     * consensus, because another membership entry will soon follow.
      */
     private boolean recordIncarnations() {
         Members members = state.members();

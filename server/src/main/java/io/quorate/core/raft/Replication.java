@@ -23,9 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The leader's side of AppendEntries (sections 5.3 and 5.5, thesis 10.2). It sends each follower
- * the entries that it lacks without waiting for responses, and heartbeats when there are none, on
- * the same path.
+ * The leader's side of AppendEntries (sections 5.3 and 5.5, thesis 10.2). It pipelines to each
+ * follower the entries that the follower lacks, and sends heartbeats when there are none.
  */
 final class Replication {
 
@@ -158,9 +157,9 @@ final class Replication {
     }
 
     /**
-     * Section 5.3, "the protocol can be optimized to reduce the number of rejected AppendEntries
-     * RPCs": entries agree only where terms do, and terms never fall within a log, so the logs
-     * cannot agree after the leader's last entry whose term is not above the follower's hint.
+     * The nextIndex to try after a rejection, skipping whole terms (the optimization in section
+     * 5.3). Terms never fall within a log, so the logs can agree only up to the leader's last entry
+     * whose term is at most the one in the follower's hint.
      */
     private long nextAfterRejection(AppendEntriesReply reply) {
         LogId hint = reply.agreement();
@@ -182,7 +181,7 @@ final class Replication {
     void turnEnds(long round, long heldByAll) {
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            // A silent follower holds no in-flight budget, or it could block other groups forever.
+            // Groups share the in-flight budget, so free it if the follower has gone silent.
             inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;
@@ -198,8 +197,8 @@ final class Replication {
     }
 
     /**
-     * Checks whether unacknowledged entries were lost, by sending an empty message that the
-     * follower rejects if so. Resending them would only add to the delay of a slow link or disk.
+     * Checks whether unacknowledged entries were lost, by sending an empty AppendEntries that the
+     * follower rejects if it lacks them. Simply resending them would burden a slow link or disk.
      */
     private void checkForLoss(Progress follower, long round, long heldByAll) {
         long now = state.nowNanos();
@@ -253,7 +252,7 @@ final class Replication {
         return (int) Math.min(bytesMax, inflightShare(follower).capacity());
     }
 
-    /** The entry before the next one, if its term is in memory or came with the last fetch. */
+    /** The prevLogIndex and prevLogTerm for this follower, if known without reading the disk. */
     private Optional<LogId> knownPrev(Progress follower) {
         long index = follower.nextIndex() - 1;
         if (index == 0) return Optional.of(LogId.NONE);
@@ -270,8 +269,8 @@ final class Replication {
     }
 
     /**
-     * When to send the commit index in a message of its own. Clients often write again before then,
-     * and the index is piggybacked, which saves each member two event loop iterations.
+     * When to send the commit index in a message of its own. The delay often lets it ride on the
+     * next write's AppendEntries instead, which saves each member two event loop iterations.
      */
     private long commitNoticeNanos() {
         return state.committedAtNanos() + state.config.commitNoticeNanos();

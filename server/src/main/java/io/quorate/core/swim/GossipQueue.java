@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class GossipQueue {
 
-    /** Each update is sent this many times per doubling of the member count: factor * log2(n). */
+    /** Each update is gossiped this factor times log2(n) times, for n members. */
     private static final int RETRANSMIT_FACTOR = 3;
 
     private static final class Item {

@@ -28,8 +28,8 @@ final class MessageSender {
     }
 
     /**
-     * Refutes an accusation of this member with a higher incarnation, unless it has done so before.
-     * The new incarnation is derived from the accusation, so none has to be persisted.
+     * Refutes a suspicion of this member by raising its incarnation number above the suspected one,
+     * unless it is higher already. So the number never has to be persisted.
      */
     boolean refute(MemberUpdate update) {
         if (!update.isAccusation() || own.isLaterThan(update)) return false;
@@ -52,9 +52,9 @@ final class MessageSender {
     }
 
     /**
-     * Sends a message with gossip. A suspected receiver is always told of the suspicion (Lifeguard,
-     * IV.C). In an indirect probe, prober and relay always exchange the probed member's state. So
-     * neither case depends on random gossip.
+     * Sends a message with piggybacked gossip. Two updates are always included: any suspicion of
+     * the receiver, so that it can refute it (Lifeguard, IV.C), and in an indirect probe, the
+     * probed member's state.
      */
     void send(NodeId to, Kind kind, Probe probe, SwimTransport transport) {
         var updates = new ArrayList<MemberUpdate>();

@@ -3,8 +3,8 @@ package io.quorate.core.swim;
 import io.quorate.core.NodeId;
 
 /**
- * One check whether a member is alive. Every message carries all of it, so a member that relays an
- * indirect probe keeps no state.
+ * One check whether a member is alive. Each ping and ack carries this whole record, so a member
+ * that relays an indirect probe keeps no state.
  *
  * @param number tells the probes of one prober apart
  */

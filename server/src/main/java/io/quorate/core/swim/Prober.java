@@ -10,22 +10,22 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Probes one member in each period (SWIM, 3.1). Halfway through, it retries over the link, and
- * indirectly through other members (relays). At the end, it accuses a target that has responded to
- * nobody.
+ * Probes one member in each period (SWIM, 3.1). Without an ack by half the period, it retries over
+ * the peer connection, and indirectly through other members. Without one by the end, it suspects
+ * the member.
  */
 final class Prober {
 
     private static final int INDIRECT_PROBERS_MAX = 3;
 
-    /** The most probes of a healthy member to skip in a row, before one checks that UDP works. */
+    /** The most probes in a row to skip for an active member. The next checks that UDP works. */
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
      * A probe without an ack so far.
      *
-     * @param update the target's state when the probe began; a later incarnation has not missed
-     *     this probe
+     * @param update the target's state when the probe began. A missed probe accuses only that
+     *     incarnation
      */
     private record PendingProbe(Probe probe, MemberState target, MemberUpdate update) {}
 
@@ -64,7 +64,7 @@ final class Prober {
         endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos));
     }
 
-    /** Whether to probe a member. While nothing is suspect, its other messages prove it alive. */
+    /** Whether to probe a member. If no member is suspect, its other traffic shows it is alive. */
     private boolean needsProbe(MemberState target, List<NodeId> activePeers) {
         boolean isWell =
                 target.liveness == MemberLiveness.ALIVE

@@ -10,10 +10,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The suspicion mechanism (SWIM, 4.2): turns gossiped updates into each member's liveness. In the
- * last period of each suspicion, this member sends a final ping of its own. So a member that
- * responds to this one is never declared dead on gossip alone, such as the old accusations that
- * cross a partition when it heals.
+ * The suspicion mechanism (SWIM, 4.2): turns gossiped updates into each member's liveness. Before
+ * it declares a suspect dead, this member pings it once more itself. So gossip alone, such as stale
+ * suspicions after a partition heals, never marks a responsive member as dead.
  */
 final class Suspicions {
 

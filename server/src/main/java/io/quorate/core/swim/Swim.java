@@ -75,7 +75,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         return wakeNanos;
     }
 
-    /** Restarts probing after this process was paused, when silence proves nothing. */
+    /** Restarts probing after this process was paused, since it may have missed acks. */
     private void resume(long nowNanos) {
         timing.worsenHealth();
         suspicions.repeatFinalPings();

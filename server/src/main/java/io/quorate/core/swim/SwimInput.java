@@ -10,15 +10,15 @@ public sealed interface SwimInput {
     /** Sets the members to monitor, which do not include this one. */
     record Peers(List<NodeId> peers) implements SwimInput {}
 
-    /** The link to a member has opened, so the member may have come back. */
+    /** A connection to a member has opened, so the member may have come back. */
     record Linked(NodeId peer) implements SwimInput {}
 
     record Received(SwimMessage message, SwimTransport transport) implements SwimInput {}
 
     /**
-     * {@link Swim#wakeNanos} has come. An early tick does no harm.
+     * The time given by {@link Swim#wakeNanos} has come. An early tick does no harm.
      *
-     * @param activePeers the nodes whose links have brought other messages in the last half period
+     * @param activePeers the nodes that sent non-SWIM messages in the last half period
      */
     record Tick(List<NodeId> activePeers) implements SwimInput {}
 }

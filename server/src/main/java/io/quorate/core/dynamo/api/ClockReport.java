@@ -5,11 +5,11 @@ import io.quorate.core.causal.DotSet;
 /**
  * A summary of a member's durable state, which it sends to a peer for anti-entropy.
  *
- * @param condition the sender's condition. A leaving replica with incomplete data reports JOINING
+ * @param condition the sender's state. A leaving replica with incomplete data reports JOINING
  * @param seen the sender's version vector
- * @param unlisted the seen writes that the sender can transfer only by a full sync
+ * @param unlisted the writes in {@code seen} that the sender can transfer only by a full sync
  * @param isSettled whether {@code seen} has every write that the sender stores, and it has no hints
- * @param reportedByReceiver the writes that the receiver has reported since it last joined
+ * @param reportedByReceiver the writes that the receiver once reported, so it can detect their loss
  */
 public record ClockReport(
         ReplicaCondition condition,

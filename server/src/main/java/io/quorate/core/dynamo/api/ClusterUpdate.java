@@ -18,7 +18,7 @@ public sealed interface ClusterUpdate {
     /** The cluster's voters. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}
 
-    /** The cluster's feature version. Sent only if it is above the first with quorum keyspaces. */
+    /** The cluster's feature version. Not sent for the oldest version with quorum keyspaces. */
     record VersionChanged(int clusterVersion) implements ClusterUpdate {}
 
     /**

@@ -12,9 +12,9 @@ import java.util.List;
  *
  * @param seen the writes whose effect is in the replica's rows
  * @param listed the seen writes that are still in the change list, the index from ids to keys
- * @param closed ids that no replica had, and that were marked as seen to fill gaps; only the newest
+ * @param closed the latest ids that were marked as seen only because no replica has such a write
  * @param pruned the seen writes whose tombstones and change list entries may be dropped
- * @param strays at least the ids of all stored values that are not in {@code seen}
+ * @param strays includes the id of every stored value that is not in {@code seen}
  */
 public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned, DotSet strays) {
 
@@ -61,15 +61,15 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return new NodeClock(seen, listed, closed, pruned, dots);
     }
 
-    /** An empty version vector, which keeps the old ids as {@code strays}: stored but not seen. */
+    /** An empty version vector. The old ids move to {@code strays}, as their rows may remain. */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
     }
 
     /**
-     * The write ids that were issued but that no replica has, so their writes were lost with a
-     * disk. A missing id was surely issued if a later id from the same start of a replica exists,
-     * or if a range of a session's ids ({@code floor}) ends at it.
+     * The ids of writes that were lost with a disk: they were issued, but no replica has them. An
+     * id is known to have been issued if the same replica process issued a later one, or if it ends
+     * a range in {@code floor}, the ids that a session depends on.
      */
     public DotSet lost(DotSet floor) {
         List<DotSet.Run> lost = new ArrayList<>();

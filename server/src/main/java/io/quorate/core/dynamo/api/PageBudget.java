@@ -26,8 +26,8 @@ public final class PageBudget {
     }
 
     /**
-     * Excludes the last row, such as a tombstone, from the number of rows that the caller wants.
-     * The row still counts toward the page's size limits.
+     * Stops counting the last row, such as a tombstone, toward the caller's row limit. It still
+     * counts toward the page's size limits.
      */
     public void skipLastRow() {
         rowsWanted++;

@@ -14,8 +14,8 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
     private static final int DOT_BYTES = 2 * Long.BYTES;
 
     /**
-     * The response to send if this member is not running the ring. Only writes get one: other
-     * requests are retried, but silence would leave a write's outcome unknown.
+     * The refusal to send if this member is not running the keyspace. Only writes are refused:
+     * other requests can be retried, but an unanswered write has an unknown outcome.
      */
     public Optional<RingEnvelope> refusal() {
         if (!(message instanceof RingMessage.Coordinate write)) return Optional.empty();
@@ -23,7 +23,7 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
         return Optional.of(new RingEnvelope(version, refusal));
     }
 
-    /** An upper bound on the encoded size, which links use to fill their frames. */
+    /** An upper bound on the encoded size, used to batch messages into network frames. */
     @Override
     public int bytes() {
         return OVERHEAD_BYTES

@@ -6,11 +6,11 @@ package io.quorate.core.dynamo.api;
  * @param pageRows the most rows that are read or sent together, which bounds the time of one step
  * @param pageBytes the most bytes of such a page, or of edits that are persisted together, unless
  *     one row is larger. A WAL entry has at most 1.5 times as many
- * @param gapsMax the most ranges in a version vector, which every write copies. Only anti-entropy
- *     may add more
+ * @param gapsMax the most ranges of write ids in a version vector; only anti-entropy may exceed it.
+ *     It is limited because every write copies the vector
  * @param changesBytesMax the size at which the list of writes that other replicas lack is discarded
  * @param hintBytesMax the size above which no more hints are kept
- * @param flushBytes how much is applied between two flushes, and so is replayed after a crash
+ * @param flushBytes the bytes written between two flushes of the store; a crash replays that much
  */
 public record RingLimits(
         int pageRows,

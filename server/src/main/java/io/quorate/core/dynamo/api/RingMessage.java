@@ -20,8 +20,8 @@ public sealed interface RingMessage {
     sealed interface Fenced extends RingMessage {}
 
     /**
-     * A message that is dropped unless sender and receiver have the same version of the replica set
-     * on disk. Each then also has on disk all writes that it made under earlier versions.
+     * A message that is dropped unless sender and receiver have fsynced the same version of the
+     * replica set. This ensures that their writes under earlier versions are on disk too.
      */
     sealed interface SameVersion extends RingMessage {}
 
@@ -29,10 +29,10 @@ public sealed interface RingMessage {
      * Asks a replica to coordinate a write. Never resent, and sent to a second replica only after a
      * refusal.
      *
-     * @param observed the write's causal context, and the siblings in it that must survive
+     * @param observed what the writer has read: the causal context, and the values that it keeps
      * @param w the write quorum; 0 for the keyspace's default, which may change while the write
      *     waits
-     * @param hasContext whether the client gave a context, which in a new keyspace may have no dots
+     * @param hasContext whether the client gave a causal context, even an empty one
      */
     record Coordinate(
             long id,
@@ -122,8 +122,8 @@ public sealed interface RingMessage {
     record Pull(DotSet wanted) implements Fenced {}
 
     /**
-     * The response to a {@link Pull}: a page of the requested writes with their keys and rows, and
-     * the requested ids that no replica has ({@code closed}).
+     * The response to a {@link Pull}: a page of the requested writes with their keys and rows.
+     * {@code closed} has the requested ids for which no replica has a write.
      */
     record Missing(SortedMap<Dot, Bytes> changes, RowPage page, DotSet closed) implements Fenced {}
 

@@ -60,7 +60,7 @@ public sealed interface RingReply {
         SIBLINGS_FULL,
         /** The reachable replicas lack a write that the session has seen. */
         BEHIND,
-        /** The session depends on a write that was lost with a disk. */
+        /** The session depends on a write that a disk failure has destroyed. */
         FUTURE_FLOOR,
         OVERLOADED,
         NO_SPACE,

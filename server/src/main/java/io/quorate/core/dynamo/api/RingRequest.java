@@ -39,8 +39,8 @@ public sealed interface RingRequest {
         /** Responds as soon as R replicas have answered, and repairs in the background. */
         BACKGROUND,
         /**
-         * Like BACKGROUND, but the session records exactly the writes that the R answering replicas
-         * have, and does not fill gaps between write ids.
+         * Like BACKGROUND, but the session records only the writes that the R answering replicas
+         * have. So its later reads never wait for a write that only a dead replica has.
          */
         BACKGROUND_FOR_BACKUP
     }

@@ -70,7 +70,7 @@ public record RingStatus(
     public enum Count {
         /** Rows that reads sent to stale replicas. */
         READ_REPAIRS,
-        /** Rows that anti-entropy changed here. */
+        /** Rows of this replica that anti-entropy has changed. */
         ROWS_PULLED,
         /** Completed full syncs with a peer. */
         WALKS,

@@ -15,8 +15,8 @@ import java.util.TreeSet;
  * A page of rows as one replica stores them.
  *
  * @param next the first key that the page does not cover, if it was cut short
- * @param seen the replica's version vector, which shows whether an absent value was deleted or has
- *     not arrived
+ * @param seen the replica's version vector. A write that is in it but not in the rows was deleted
+ *     or overwritten; any other missing write has not arrived yet
  */
 public record RowPage(SortedMap<Bytes, Row> rows, Optional<Bytes> next, DotSet seen) {
 
@@ -25,7 +25,7 @@ public record RowPage(SortedMap<Bytes, Row> rows, Optional<Bytes> next, DotSet s
         return rows.getOrDefault(key, Row.NONE).fill(seen.base());
     }
 
-    /** The first key that some page of the same range does not cover; empty if all are complete. */
+    /** The lowest key at which one of these pages was cut short; empty if none was. */
     public static Optional<Bytes> end(Collection<RowPage> pages) {
         return pages.stream().flatMap(page -> page.next.stream()).min(Comparator.naturalOrder());
     }

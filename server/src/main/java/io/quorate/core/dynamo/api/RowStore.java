@@ -61,7 +61,7 @@ public interface RowStore {
     /** The total size of the rows read so far. Callers use it to bound the work of a step. */
     long bytesRead();
 
-    /** Whether a disk that is full still has space for deletes. */
+    /** Whether the disk, even if too full for other writes, has reserve space for deletes. */
     default boolean hasSpaceForDeletes() {
         return true;
     }

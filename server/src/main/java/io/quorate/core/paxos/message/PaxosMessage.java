@@ -67,10 +67,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     /**
      * Phase 2a; without values it is a heartbeat.
      *
-     * @param values of consecutive slots
-     * @param learned up to here, whatever was accepted in this ballot is chosen
-     * @param opening the first slot above all that phase 1 found; 0 if phase 1 found a membership
-     * @param readRound the latest round of read confirmation begun in this ballot; 0 if none
+     * @param values the values of consecutive slots
+     * @param learned the leader's commit index; values accepted in this ballot up to it are chosen
+     * @param opening the slot of the leader's first no-op; 0 if phase 1 found a membership change
+     * @param readRound the latest heartbeat round for linearizable reads in this ballot; 0 if none
      * @param durableOnAll every member has durably learned the slots up to this one
      */
     record Accept(
@@ -91,9 +91,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     /**
      * Phase 2b. It repeats earlier acceptances, so the next response makes up for a lost one.
      *
-     * @param slots durably accepted in this ballot; learned ones may be missing
-     * @param durableLearned up to here the sender knows the chosen values even after a crash
-     * @param leaseNanos for how long, from the acknowledged read round, it ignores other proposers
+     * @param slots the slots durably accepted in this ballot; those known to be chosen may be
+     *     omitted
+     * @param durableLearned the sender's commit index on disk
+     * @param leaseNanos the lease that the sender grants, counted from heartbeat {@code readRound}
      */
     record Accepted(
             long round,
@@ -138,7 +139,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Asks the leader up to which slot a state must be applied to serve a read. */
+    /** Asks the leader which slot must be applied before a linearizable read is served. */
     record ReadIndex(long context) implements PaxosMessage {}
 
     /** The response to a {@link ReadIndex}; without a slot if no leader could confirm one. */

@@ -44,8 +44,8 @@ public final class SlotWindow {
     }
 
     /**
-     * The last entry of a log that is extended by these values up to their first gap. A value first
-     * proposed in a lower round than an earlier slot's value does not count, because it would be
+     * The last entry of the log, if it continues after {@code before} with these values up to their
+     * first gap. A value from a lower round than an earlier slot's is skipped, because it would be
      * applied as a no-op.
      */
     public LogId lastAfter(LogId before) {

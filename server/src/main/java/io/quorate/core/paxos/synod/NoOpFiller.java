@@ -6,10 +6,10 @@ import io.quorate.core.engine.LogId;
 /**
  * The no-op that fills the gaps which a new leader finds in the log.
  *
- * <p>Filling gaps may choose an old leader's later command without its earlier one. But pipelined
- * writes rely on those before them, and a timed command on the timestamp before it. So every
+ * <p>A gap can leave an old leader's later command chosen while its earlier one is lost. But a
+ * command may depend on the one before it, such as a pipelined write or a timestamp. So every
  * replica applies a command as a no-op unless it directly follows a value of the same leader. That
- * also voids an old leader's commands above a later leader's opening no-op.
+ * also voids an old leader's commands above a later leader's first no-op.
  */
 public final class NoOpFiller {
 
@@ -23,8 +23,8 @@ public final class NoOpFiller {
     }
 
     /**
-     * The entry to apply: a no-op for a command whose predecessor is of another round, else the
-     * chosen value.
+     * The entry to apply for a chosen value. A command becomes a no-op if the entry before it was
+     * proposed in another ballot, since it may depend on a command that was lost.
      */
     public static Entry unlessInOrder(LogId before, Entry chosen) {
         boolean isOrphan = chosen.kind() == Entry.Kind.COMMAND && chosen.term() != before.term();

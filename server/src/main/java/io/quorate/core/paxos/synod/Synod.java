@@ -28,8 +28,8 @@ public final class Synod {
     }
 
     /**
-     * Phase 2a: of the votes that a quorum has reported, that of the highest ballot binds the
-     * proposer, even if a single acceptor has it. Without votes, the proposer is free.
+     * Phase 2a: the proposer must propose the value of the highest-ballot vote that a quorum has
+     * reported, even if only one acceptor has it. Empty if it may propose any value.
      */
     public static Optional<Vote> mustPropose(List<Vote> reported) {
         return reported.stream().max(Comparator.comparingLong(Vote::round));
