@@ -10,7 +10,9 @@ final class DnsCache {
 
     private static final String NEGATIVE_TTL_PROPERTY = "networkaddress.cache.negative.ttl";
 
-    /** One second is far shorter than the restart of a member, yet limits the lookups. */
+    /**
+     * Cache DNS for one second: that limits lookups, and is far shorter than a member's restart.
+     */
     private static final String TTL_SECONDS = "1";
 
     private DnsCache() {}

@@ -193,8 +193,8 @@ final class GroupHost {
     }
 
     /**
-     * Takes file descriptors for one more store from the share of client connections. Returns false
-     * if there are too few.
+     * Reserves file descriptors for one more store, by lowering the limit on client connections.
+     * Returns false if there are too few.
      */
     private boolean reserveDescriptors(KeyspaceLocation location) {
         FileDescriptorBudget descriptors = node.budgets().descriptors();
@@ -220,7 +220,10 @@ final class GroupHost {
         budgets.stores().limitOpenFiles(budgets.descriptors().storeFiles(stores));
     }
 
-    /** Releases the resources of deleted groups, including groups that were never opened. */
+    /**
+     * Drops the journal records of deleted groups that were never opened, and redivides the file
+     * descriptors among the remaining stores.
+     */
     private void purgeEnded() {
         for (GroupId group : List.copyOf(unopened)) {
             if (!stored.directory().hasEnded(group)) continue;

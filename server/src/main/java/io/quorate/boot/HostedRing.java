@@ -60,8 +60,9 @@ final class HostedRing extends HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        // A node that a site promotion has shut out counts as removed, but keeps
-                        // serving the ring: it may have the only copy.
+                        // Whether this node should stop serving the keyspace because it was
+                        // removed. A node that a standby site's promotion removed keeps serving: it
+                        // may have the only copy.
                         () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
                         () -> rings.limitsOf(id).orElse(location.keyspace().limits()));
     }

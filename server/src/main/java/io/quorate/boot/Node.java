@@ -91,8 +91,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Like {@link #start}, for a restart in the same process. The file with root's new password may
-     * be missing, since operators delete it after use.
+     * Like {@link #start}, for a restart in the same process. The password file of {@code
+     * --reset-root} may be missing, since operators delete it after use.
      */
     static Node restart(KvdConfig config, HostProcess host) throws StartupException {
         boolean hasFile = config.users().resetRoot().filter(Files::exists).isPresent();
@@ -264,7 +264,8 @@ public final class Node implements AutoCloseable {
     }
 
     private void listen() throws IOException {
-        // Wait until group 1 is registered, or the HTTP port would treat authentication as off.
+        // Wait until the loop has registered group 1, which holds the users. Until then the HTTP
+        // port would treat authentication as off.
         threads.awaitLoop();
         network.servers().start();
         var address = config.addresses().httpListen().toSocketAddress();
@@ -292,7 +293,7 @@ public final class Node implements AutoCloseable {
                 config.node().dataDir());
     }
 
-    /** The work that follows each pass of the event loop over the replicas. */
+    /** The work that the event loop does each time after it has run the replicas. */
     private void afterPass(long now) {
         threads.journalBatcher().flush();
         network.reconciler().reconcile(now);

@@ -60,7 +60,7 @@ final class NodeHealth {
         return scheduler.isDiskStalled();
     }
 
-    /** Logs disk stalls and tracks catch-up after a start. The loop calls this after each pass. */
+    /** Logs disk stalls and tracks catch-up after a start. Called in each event loop iteration. */
     void check(long now) {
         nowNanos = now;
         if (wasDiskStalled != scheduler.isDiskStalled()) reportDisk();
@@ -80,8 +80,8 @@ final class NodeHealth {
     }
 
     /**
-     * Marks group 1 as caught up. Called after a linearizable read in group 1, which proves that
-     * this node's list of keyspaces is current.
+     * Marks group 1 as caught up after startup. Called once a linearizable read in group 1 has
+     * succeeded, which proves that this node's list of keyspaces is current.
      */
     void confirmFirstGroup() {
         if (!gate.isOpen()) updateGate(new TreeMap<>(Map.of(GroupId.FIRST, Progress.CAUGHT_UP)));
@@ -100,9 +100,7 @@ final class NodeHealth {
         return replicas.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
     }
 
-    /**
-     * Why this node is not ready; empty if it is. The probe's read in group 1 is checked elsewhere.
-     */
+    /** Why this node is not ready: a stalled disk, fencing, or catch-up. Empty if it is ready. */
     Optional<String> whyNotReady() {
         if (scheduler.isDiskStalled()) return Optional.of(DISK_HANGS);
         Optional<Failure.Fenced> fence = scheduler.fence();

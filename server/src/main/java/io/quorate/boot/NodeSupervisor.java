@@ -30,8 +30,9 @@ public final class NodeSupervisor implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * The minimum time between two restarts. A large compaction may use up the quota again at once,
-     * and the node should then mostly serve reads.
+     * The minimum time between two restarts after a disk quota error. A large compaction may
+     * exhaust the quota again at once, and constant restarts would keep the node from serving
+     * reads.
      */
     private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
@@ -116,8 +117,8 @@ public final class NodeSupervisor implements AutoCloseable {
                     restartAfterQuota();
                     pause = RESTART_INTERVAL_MIN;
                 } else if (pause.compareTo(RESTART_INTERVAL_MIN) < 0) {
-                    // Back off: each free space probe briefly uses up the quota, which others may
-                    // share.
+                    // Back off: each probe writes a large temporary file, which takes disk quota
+                    // that other programs may need.
                     pause = pause.plus(CHECK_INTERVAL);
                 }
             }
@@ -145,7 +146,6 @@ public final class NodeSupervisor implements AutoCloseable {
         node.ifPresent(running -> running.pauseUntil(resumption));
     }
 
-    /** Continues the node if it is paused. */
     public void resume() {
         resumption.complete(null);
     }

@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Refuses clients while the other members reject this node because it has lost its disk. It also
- * stores and logs whether they have accepted its data directory. Runs on the event loop.
+ * Refuses clients while the other members reject this node because it has lost its disk. Also
+ * persists and logs whether those members have accepted this node's data directory. Runs on the
+ * event loop.
  */
 final class ServingGate {
 
@@ -58,7 +59,7 @@ final class ServingGate {
         this.current = storage.binding().status();
     }
 
-    /** Creates the guard against lost disks, starting from the data directory's stored status. */
+    /** Creates the check that keeps this node from voting if its disk was wiped. */
     LostDiskGuard lostDiskGuard() {
         var lostDiskGuard =
                 new LostDiskGuard(
@@ -142,8 +143,8 @@ final class ServingGate {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // A joining node needs no warning about lost disks: the members that accepted it
-                // still have their data.
+                // Skip the warning about lost disks on a joining node: it joins a running cluster,
+                // whose members still have their data.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

@@ -108,7 +108,7 @@ final class StandbyWiring implements StandbyHost {
         };
     }
 
-    /** Runs the standby driver and applies any change of fencing. Called after each loop pass. */
+    /** Runs the standby driver and applies any change of fencing, in each event loop iteration. */
     void run(long nowNanos, GrpcServers servers) {
         driver.run(nowNanos);
         Optional<String> fence = driver.fence();

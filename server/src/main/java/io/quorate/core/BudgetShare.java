@@ -10,7 +10,7 @@ import java.util.Set;
  */
 public final class BudgetShare {
 
-    /** Each share is guaranteed the budget divided by this, even if the budget is used up. */
+    /** Each group may always use 1/256 of the budget, even if the others have used it up. */
     private static final int GUARANTEED_DIVISOR = 256;
 
     private static final class Budget {
@@ -35,7 +35,7 @@ public final class BudgetShare {
         return new BudgetShare(new Budget(max));
     }
 
-    /** The most that this many shares can hold together, given each one's guaranteed minimum. */
+    /** The worst-case total of this many shares: the budget plus their guaranteed minimums. */
     public static long heldMax(long max, int shares) {
         return shares == 0 ? 0 : max + (shares - 1) * (max / GUARANTEED_DIVISOR);
     }
@@ -53,15 +53,14 @@ public final class BudgetShare {
         held = amount;
     }
 
-    /** The limit for memory that cannot be evicted: what the other shares have left. */
+    /** The most that this share may hold: what the others leave, or its guaranteed minimum. */
     public long capacity() {
         return Math.max(budget.max - (budget.held - held), budget.max / GUARANTEED_DIVISOR);
     }
 
     /**
-     * How much of its current holding a cache may keep. If the budget is exceeded, the largest
-     * shares shrink to a common level (max-min fairness), so the group that came first has no
-     * advantage.
+     * How many of its current bytes a group's cache may keep. If the budget is exceeded, the
+     * largest caches shrink to a common size (max-min fairness), whichever filled up first.
      */
     public long retainLimit() {
         if (budget.held <= budget.max) return held;
@@ -71,8 +70,8 @@ public final class BudgetShare {
     }
 
     /**
-     * What each share that holds more than {@code level} gets if the smaller shares keep what they
-     * hold, and the remaining budget is split equally.
+     * One step of max-min fairness: shares of at most {@code level} keep what they hold, and the
+     * larger ones split the rest of the budget equally. Returns what each larger one gets.
      */
     private long fairShareAbove(long level) {
         long left = budget.max;

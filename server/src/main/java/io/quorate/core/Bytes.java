@@ -37,7 +37,6 @@ public final class Bytes implements Comparable<Bytes> {
         return new Bytes(array, offset, length);
     }
 
-    /** The UTF-8 form of a text. */
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -60,7 +59,6 @@ public final class Bytes implements Comparable<Bytes> {
         return new Bytes(array, offset + from, to - from);
     }
 
-    /** A copy of the bytes. */
     public byte[] toArray() {
         return Arrays.copyOfRange(array, offset, offset + length);
     }

@@ -12,9 +12,9 @@ public interface JournalListener extends JournalResponses {
     void failed(Throwable cause);
 
     /**
-     * A batch was made durable, and all its requests were acknowledged.
+     * Reports a journal batch that is durable and acknowledged.
      *
-     * @param persists how many requests it acknowledges
+     * @param persists the number of write requests in the batch
      * @param bytes the size of its records
      * @param writeNanos how long the append took
      * @param syncNanos how long the fsync took

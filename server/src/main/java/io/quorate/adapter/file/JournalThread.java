@@ -40,8 +40,8 @@ public final class JournalThread implements AutoCloseable {
     /**
      * Takes ownership of the journal. Nothing happens before {@link #start}.
      *
-     * @param reserve once it is used up, the disk counts as full, even if the journal could still
-     *     write
+     * @param reserve the free space kept for the store; with less, the journal acts as on a full
+     *     disk
      */
     public JournalThread(Journal journal, DiskReserve reserve, JournalListener listener) {
         this.journal = journal;

@@ -29,10 +29,7 @@ public final class StateThread implements StateWorker.TaskRunner {
     /** The thread ends after this time without work, so that an idle group costs no thread. */
     private static final long IDLE_SECONDS_MAX = 5;
 
-    /**
-     * A task on the state directories from outside the replica, for example for a client's
-     * snapshot.
-     */
+    /** Work on a group's state files that the replica did not request, such as a backup. */
     public interface Task<T> {
         T of(StateDirectories directories) throws IOException;
     }
@@ -126,8 +123,8 @@ public final class StateThread implements StateWorker.TaskRunner {
     }
 
     /**
-     * Drops all tasks that have not started. That is safe: a restart recovers as after a power
-     * loss. Call this before stopping the receivers of results.
+     * Drops all tasks that have not started. That is safe, because a restart recovers as after a
+     * power loss. Call this before stopping the threads that receive the tasks' results.
      */
     public void stop() {
         isStopping = true;

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 import java.util.function.BooleanSupplier;
 
-/** Closes connections above a limit. All connections share it, on their one thread. */
+/** Closes connections above a limit. One instance serves all connections, on one thread. */
 @Sharable
 @SuppressWarnings("FutureReturnValueIgnored") // A channel that fails to close is closed.
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Console {
 
-    /** The cluster's current state. Polled once a second per caller, not per open page. */
+    /** The cluster's state as JSON. Polled once a second per caller, however many tabs it has. */
     CompletionStage<String> clusterState(Optional<Visitor> visitor);
 
     CompletionStage<String> query(Optional<Visitor> visitor, Query request);

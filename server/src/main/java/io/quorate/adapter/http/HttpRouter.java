@@ -123,8 +123,8 @@ final class HttpRouter {
     }
 
     /**
-     * Handles plain HTTP on a TLS-only port. Only health probes are served, as they often lack TLS.
-     * They get the status but not the reason, which may contain names.
+     * Handles plain HTTP on a TLS-only port. Only health probes are served, as probers often lack
+     * TLS. A failed probe omits its reason, which may name members or keyspaces.
      */
     private CompletionStage<HttpReply> withoutTls(Request request) {
         if (!PROBES.contains(request.path())) {
@@ -159,7 +159,7 @@ final class HttpRouter {
         return HttpReply.metrics(pages.metrics().get());
     }
 
-    /** The response after a timeout. For a change, it reports an unknown outcome. */
+    /** The response to a request that timed out. A console write gets the outcome "unknown". */
     static HttpReply timeoutReply(Request request) {
         return ConsoleChanges.isChange(request)
                 ? ConsoleChanges.reply(new Console.Outcome.Unknown("no answer in time"))
@@ -195,8 +195,8 @@ final class HttpRouter {
     }
 
     /**
-     * Runs a probe. Anyone may call it, so while authentication is on, the response omits the
-     * reason, which may contain names.
+     * Runs a health probe. Anyone may call it, so while authentication is on, a failed probe omits
+     * its reason, which may name members or keyspaces.
      */
     private CompletionStage<HttpReply> probe(HealthProbe probe) {
         return probe.check()

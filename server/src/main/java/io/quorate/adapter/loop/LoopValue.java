@@ -19,7 +19,7 @@ public final class LoopValue<T> implements Supplier<T> {
     private final Supplier<T> reader;
     private volatile T last;
 
-    /** Reads the first value at once, so the loop must not be changing it yet. */
+    /** Reads the first value on the calling thread, so the loop must not be changing it yet. */
     public LoopValue(EventLoop loop, Supplier<T> reader) {
         this.loop = loop;
         this.reader = reader;

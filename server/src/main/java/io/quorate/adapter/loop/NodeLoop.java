@@ -27,12 +27,12 @@ public final class NodeLoop implements Mailboxes {
     private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
-     * The longest sleep between two passes. Timers stop while the machine is suspended, so the loop
-     * must wake up regularly to notice that time has passed.
+     * The longest time that the idle event loop sleeps. Timers stop while the machine is suspended,
+     * so the loop must wake up regularly to notice that time has passed.
      */
     private static final long IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** After a pass this long, the loop serves its sockets before it runs the next pass. */
+    /** If the replicas have run for this long, the loop serves its sockets before they rerun. */
     private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final EventLoop loop;
@@ -45,10 +45,10 @@ public final class NodeLoop implements Mailboxes {
     private Optional<Future<?>> alarm = Optional.empty();
     private long alarmNanos = Long.MAX_VALUE;
 
-    /** When the next pass is due. A later start is reported to the scheduler as a delay. */
+    /** When the loop should next run the replicas. The scheduler is told of any lateness. */
     private long dueNanos = Long.MAX_VALUE;
 
-    /** Initially true, so that no pass runs before {@link #start} runs the first. */
+    /** Initially true, so that no replica runs before {@link #start} is called. */
     private boolean isPassScheduled = true;
 
     private volatile boolean isDead;
@@ -128,7 +128,7 @@ public final class NodeLoop implements Mailboxes {
         postAll(new ReplicaInput.Stop());
     }
 
-    /** Runs no more passes or tasks, so the replicas acknowledge nothing more. Thread-safe. */
+    /** Stops running replicas and tasks, so nothing more is acknowledged. Thread-safe. */
     public void halt() {
         isDead = true;
     }
@@ -157,7 +157,7 @@ public final class NodeLoop implements Mailboxes {
         }
     }
 
-    /** Runs a task between two passes. If the loop has ended, the task is dropped. */
+    /** Runs a task on the loop, while no replica runs. Drops the task if the loop has ended. */
     public void run(Runnable task) {
         try {
             loop.execute(
@@ -170,7 +170,7 @@ public final class NodeLoop implements Mailboxes {
         }
     }
 
-    /** The number of queued inputs, of all replicas, at the last pass of the loop. */
+    /** The number of inputs that were queued for all replicas when the loop last ran them. */
     public int mailboxDepth() {
         return mailboxDepth;
     }
@@ -182,7 +182,7 @@ public final class NodeLoop implements Mailboxes {
         return refused;
     }
 
-    /** Schedules a pass, unless one is already scheduled or running. Call only on the loop. */
+    /** Schedules a run of the replicas, unless one is pending. Call only on the loop. */
     public void schedulePass() {
         if (isPassScheduled || loop.isShuttingDown()) return;
         isPassScheduled = true;
@@ -210,7 +210,7 @@ public final class NodeLoop implements Mailboxes {
         wakeAt(dueNanos, now);
     }
 
-    /** Schedules the next pass by timer, even if due now, so that sockets are served first. */
+    /** Sets a timer to run the replicas, even if they are due now, so that I/O comes first. */
     private void wakeAt(long nanos, long now) {
         if (nanos >= alarmNanos || loop.isShuttingDown()) return;
         alarm.ifPresent(later -> later.cancel(false));

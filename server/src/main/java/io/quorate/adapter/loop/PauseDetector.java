@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  */
 final class PauseDetector {
 
-    /** The shortest gap that counts as a pause. An idle loop runs every 250 ms. */
+    /** The shortest event loop stall that counts as a pause. An idle loop runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
     /**
@@ -21,8 +21,8 @@ final class PauseDetector {
     static final long TICK_NANOS = 30_000_000;
 
     /**
-     * For how many ticks a pause counts as recent. By then the loop has read the data that piled up
-     * in its sockets.
+     * For how many timer ticks after a pause new requests are assumed to have waited through it. By
+     * then the event loop has read the data that piled up in its sockets.
      */
     static final int BACKLOG_TICKS = 16;
 

@@ -18,8 +18,8 @@ public record GroupSample(
         DigestMetrics digests) {
 
     /**
-     * The lag above which a group counts as lagging. A busy, healthy group has about this many
-     * entries in flight.
+     * The lag in log entries above which a consensus group is reported as lagging. A busy, healthy
+     * group has about this many entries in flight.
      */
     private static final long LAG_ENTRIES_MAX = 1_000;
 

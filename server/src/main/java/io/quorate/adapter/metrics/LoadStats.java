@@ -12,12 +12,11 @@ import java.util.concurrent.TimeUnit;
 public record LoadStats(Kind reads, Kind writes, Kind syncs) {
 
     /**
-     * One kind of work.
+     * The totals for reads, for writes or for fsyncs.
      *
-     * @param count how often it was done
-     * @param responses how many responses that took; one response of a pipeline covers several
-     *     operations
-     * @param seconds the total time of these responses
+     * @param count the number of operations
+     * @param responses the number of responses; a pipelined one covers several operations
+     * @param seconds the total latency of these responses
      */
     public record Kind(long count, long responses, double seconds) {
 

@@ -41,7 +41,7 @@ final class LogGrowthTracker {
         count++;
     }
 
-    /** Drops the least useful sample: the one whose neighbors are closest, relative to its age. */
+    /** Drops the sample whose two neighbors are closest in time, relative to the sample's age. */
     private void thinOut(long nowNanos) {
         int least = 1;
         double leastMissed = Double.MAX_VALUE;

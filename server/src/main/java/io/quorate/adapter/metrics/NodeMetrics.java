@@ -200,7 +200,7 @@ public final class NodeMetrics implements AutoCloseable {
         count(CountedEvent.SNAPSHOT_BYTE_RECEIVED, bytes);
     }
 
-    /** The work that the node has done since its start. */
+    /** The counts and durations of reads, writes and fsyncs since the node started. */
     public LoadStats load() {
         return new LoadStats(calls.reads(), calls.writes(), disk.syncs());
     }

@@ -23,10 +23,10 @@ public record NodeStats(
         TxnStats txns,
         StandbyStatus standby) {
 
-    /** The most groups that get their own series; few enough for a person to read. */
+    /** The most consensus groups that get per-group metrics; few enough for a person to read. */
     private static final int TOP_GROUPS_MAX = 10;
 
-    /** The groups that get their own series: the least healthy first, then the largest. */
+    /** The groups that get per-group metrics: the least healthy first, then the largest. */
     public List<GroupSample> topGroups() {
         return groups.stream()
                 .sorted(
@@ -36,12 +36,10 @@ public record NodeStats(
                 .toList();
     }
 
-    /** The number of groups that satisfy the condition. */
     public long count(Predicate<GroupSample> condition) {
         return groups.stream().filter(condition).count();
     }
 
-    /** The sum of a value over all groups. */
     public long sum(ToLongFunction<GroupSample> stat) {
         return groups.stream().mapToLong(stat).sum();
     }

@@ -32,8 +32,8 @@ public final class PeerMetrics {
     private final Map<NodeId, OfPeer> peers = new ConcurrentHashMap<>();
 
     /**
-     * The peers with an open link, members or not: links open before this node learns of a member,
-     * and stay open for a while after its removal.
+     * The peers with an open connection, including non-members: a connection may open before this
+     * node learns of a new member, and stays open for a while after a removal.
      */
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
 

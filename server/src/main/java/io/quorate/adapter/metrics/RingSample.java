@@ -30,8 +30,8 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
     }
 
     /**
-     * A replica's last reported condition, or this node's own. A replica without a report counts as
-     * serving, since nodes outside the replica set get no reports.
+     * The state of a replica: this node's own, or what a peer last reported. A replica with no
+     * report counts as serving, because a node outside the replica set gets no reports.
      */
     private ReplicaCondition conditionOf(NodeId replica) {
         for (RingStatus.Peer peer : status.peers()) {

@@ -202,7 +202,7 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         return Tags.of("group", Integer.toString(group.id().value()), "keyspace", group.keyspace());
     }
 
-    /** The flags and ages of corruption checks show the worst group. */
+    /** Registers the metrics of corruption checks. Flags and ages show the worst group's value. */
     private void corruption() {
         var all = of("quorate.", NodeSample::stats);
         all.flag(

@@ -8,7 +8,6 @@ import io.quorate.adapter.tls.Port;
 import java.time.Instant;
 import java.util.Collection;
 
-/** The metrics of certificates and handshakes. */
 final class TlsMetrics {
 
     private static final String PREFIX = "quorate.tls.";

@@ -23,12 +23,12 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
     /** The least garbage that is worth a flush and a compaction. */
     static final long GARBAGE_BYTES_MIN = 8 << 20;
 
-    /** A range is compacted only if its garbage is at least its size divided by this. */
+    /** A key range is compacted only if at least a quarter of its stored bytes are garbage. */
     private static final int GARBAGE_PART = 4;
 
     /**
-     * When the disk is nearly full, garbage is multiplied by this factor, so that less of it
-     * triggers a compaction.
+     * On a nearly full disk, garbage estimates are multiplied by this factor, so that compaction
+     * starts sooner.
      */
     private static final int SHORT_WEIGHT = 4;
 
@@ -78,8 +78,8 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
     }
 
     /**
-     * Measures the next key range. If there is enough garbage before the first live row, that
-     * stretch is returned as a range of its own.
+     * Measures the stored and live bytes of the next key range. If enough deleted rows precede the
+     * first live row, the returned range ends at that row.
      */
     Usage next(byte[] from) throws RocksDBException {
         long rest = storedBytes(from, END);

@@ -33,7 +33,7 @@ final class ManualCompactor implements AutoCloseable {
         /** Another step can follow at once. */
         MORE,
         /**
-         * A pass is waiting for the throttle, for an old RocksDB snapshot to close, or for free
+         * Work waits for the scan throttle, for an old RocksDB snapshot to close, or for free
          * space.
          */
         LATER,
@@ -86,8 +86,8 @@ final class ManualCompactor implements AutoCloseable {
     }
 
     /**
-     * Notes in which column families a batch may have left garbage. Returns true if that requests a
-     * new pass.
+     * Requests a garbage scan of each column family in which a write batch may have deleted or
+     * overwritten rows. Returns true if one of these scans was not yet requested.
      */
     boolean isDueAfter(RocksBatch batch) {
         boolean isNew = false;
@@ -108,7 +108,6 @@ final class ManualCompactor implements AutoCloseable {
         mayHaveSmallFiles = true;
     }
 
-    /** Whether the disk is nearly full. */
     boolean isShortOfSpace() {
         return freeBytes() < LOW_SPACE_BYTES;
     }
@@ -147,24 +146,22 @@ final class ManualCompactor implements AutoCloseable {
         private final GarbageScan scan;
         private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
-        /**
-         * Whether a pass is wanted. Initially true: deletes before the last restart are unknown.
-         */
+        /** Whether a garbage scan is wanted. Initially true: earlier runs may have deleted rows. */
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
 
-        /** Whether rows were written since the last check. Checks come about once a second. */
+        /** Whether rows were written since the compactor's last check, about a second ago. */
         private volatile boolean isWritten;
 
         private boolean isRunning;
 
-        /** Whether the last pass has left garbage that is worth a compaction. */
+        /** Whether the last scan found garbage worth compacting, but could not free it. */
         private boolean hasGarbage;
 
         /**
-         * The next pass waits until all RocksDB snapshots older than this sequence number close; 0
-         * if unset.
+         * The next garbage scan waits until all RocksDB snapshots older than this sequence number
+         * are closed; 0 if no scan waits.
          */
         private long awaitedSequence;
 
@@ -194,7 +191,7 @@ final class ManualCompactor implements AutoCloseable {
         boolean step() throws RocksDBException {
             if (!isRunning && !begin()) return false;
             long begun = System.nanoTime();
-            // Cleared first, so that a step that throws ends the pass.
+            // Clear the flag first, so that an exception below ends the scan.
             isRunning = false;
             try {
                 GarbageScan.Usage range = scan.next(next);
@@ -211,8 +208,8 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         /**
-         * Starts a pass, unless a RocksDB snapshot from before the deletes is open: compaction
-         * would keep the deleted rows for that snapshot, and free nothing.
+         * Starts a garbage scan, unless a RocksDB snapshot older than the deletes is open.
+         * Compaction would keep the deleted rows for that snapshot, and free nothing.
          */
         private boolean begin() throws RocksDBException {
             if (awaitedSequence == 0) awaitedSequence = db.getLatestSequenceNumber();

@@ -74,9 +74,9 @@ final class OpenFileLimits {
     }
 
     /**
-     * Recomputes each store's open-file limit, lowering none while there are enough descriptors.
-     * The smallest stores get their shares first, because rounding those up leaves less for the
-     * larger stores.
+     * Recomputes each store's open-file limit in proportion to its file count. Limits are lowered
+     * only when descriptors are short. Small stores go first: their limits are rounded up to a
+     * minimum, and the large stores share the rest.
      */
     void rebalance() {
         record Counted(RocksStore store, Use use, int files) {}

@@ -49,7 +49,7 @@ final class RocksBatch implements StoreBatch {
      * Creates an empty batch.
      *
      * @param familyIds RocksDB's column family ids, indexed by {@link ColumnFamily#ordinal}
-     * @param spare a shared slot for the buffer of a cleared batch, so that idle groups hold none
+     * @param spare holds one buffer that all batches reuse, so that idle groups need none
      */
     RocksBatch(int[] familyIds, AtomicReference<byte[]> spare) {
         this.spare = spare;

@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class RocksBudget {
 
-    /** Memtable usage is checked each time that writes add up to the budget divided by this. */
+    /** Memtable usage is checked each time that 1/64 of the memtable budget has been written. */
     private static final int CHECKS_PER_FILL = 64;
 
     /**

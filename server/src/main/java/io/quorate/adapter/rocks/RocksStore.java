@@ -328,7 +328,7 @@ public final class RocksStore implements Store {
         void run() throws RocksDBException;
     }
 
-    /** Runs optional work; false if it fails. The next write or flush reports a disk error. */
+    /** Runs optional work; false if it fails. Disk errors surface at the next write or flush. */
     private boolean attempt(Attempt work) {
         if (!guard.tryAcquire()) return false;
         try {

@@ -29,9 +29,9 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * The number of memtables that share the memory budget. The column families LATEST (current
-     * values) and CHANGES (changes by revision) fill equally fast; each has one active memtable,
-     * and up to two that are being flushed.
+     * The memtable budget is divided by this to get the size of one memtable. The two busy column
+     * families (current values, and changes by revision) each have one active memtable, and up to
+     * two that are being flushed.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 

@@ -12,7 +12,7 @@ final class ScanThrottle {
     /** The pause after a pass is at least this multiple of the pass's working time. */
     private static final int PAUSE_FACTOR = 30;
 
-    /** The pause factor during steady overwrites without deletes, when RocksDB compacts anyway. */
+    /** Replaces {@link #PAUSE_FACTOR} during steady overwrites, when RocksDB compacts anyway. */
     private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
 
     /** Overwrites count as ongoing until none has been seen for this long. */
@@ -42,15 +42,12 @@ final class ScanThrottle {
         overwrittenNanos = nowNanos;
     }
 
-    /**
-     * Whether a scan may begin for garbage, such as deleted rows, that RocksDB may never compact by
-     * itself.
-     */
+    /** Whether the pause since the last scan is long enough to scan for deleted rows. */
     boolean allowsPass(long nowNanos) {
         return hasPaused(nowNanos, PAUSE_FACTOR);
     }
 
-    /** Whether a pass may begin if overwrites are its only reason. */
+    /** Whether the pause since the last scan is long enough to scan for overwritten rows. */
     boolean allowsPassForOverwrites(long nowNanos) {
         boolean goOn = nowNanos - overwrittenNanos < LULL_NANOS_MAX;
         return hasPaused(nowNanos, goOn ? PAUSE_FACTOR_OF_OVERWRITES : PAUSE_FACTOR);

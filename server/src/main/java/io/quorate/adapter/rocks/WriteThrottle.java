@@ -3,15 +3,14 @@ package io.quorate.adapter.rocks;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps writes within RocksDB's delayed write rate while compactions are behind. RocksDB delays
- * each write by the size of the previous one, even a refused one (db/write_controller.cc), so a
- * writer that retries too early never succeeds. For the writing thread only.
+ * Paces writes while RocksDB throttles them because compactions are behind. RocksDB delays each
+ * write in proportion to the size of the previous one, even if it refused that one
+ * (db/write_controller.cc). So a writer that retries too early never succeeds. For the writing
+ * thread only.
  */
 final class WriteThrottle {
 
-    /**
-     * The longest idle time that a writer may save up, to exceed the allowed rate in a later burst.
-     */
+    /** A throttled writer earns credit for a later burst while idle, but for at most this long. */
     private static final long CATCH_UP_NANOS_MAX = 10_000_000;
 
     private final LongSupplier bytesPerSecond;

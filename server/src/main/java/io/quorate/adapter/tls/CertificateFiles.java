@@ -20,7 +20,6 @@ record CertificateFiles(
     /** The most attempts to read the files, if the directory is replaced during the read. */
     private static final int ATTEMPTS_MAX = 10;
 
-    /** Reads the current certificate files. */
     interface Source {
         CertificateFiles read() throws CertificateFileException;
     }

@@ -31,7 +31,7 @@ final class Fingerprints {
     /** The common prefix of the OIDs of all ECDSA signature algorithms. */
     private static final String ECDSA_OIDS = "1.2.840.10045.4.";
 
-    /** The orders n of the JDK's curves. All are tried: a certificate omits its CA's curve. */
+    /** The group order n of each elliptic curve. All are tried, as the CA's curve is unknown. */
     private static final List<BigInteger> ORDERS =
             Stream.of("secp256r1", "secp384r1", "secp521r1").map(Fingerprints::order).toList();
 

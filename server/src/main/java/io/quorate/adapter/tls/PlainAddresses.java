@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 final class PlainAddresses {
 
     /**
-     * How long an address is remembered before its first plain connection. Callers reconnect
-     * sooner.
+     * How long a plain-text address is remembered if no connection to it follows. A reconnect
+     * normally comes sooner.
      */
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -30,7 +30,7 @@ final class PlainAddresses {
         known.putIfAbsent(address, new Use());
     }
 
-    /** Whether a new connection must use plain text. If so, its address is kept until it closes. */
+    /** Whether to use plain text for a new connection. If so, remembers that until it closes. */
     synchronized boolean join(Channel connection) {
         long now = System.nanoTime();
         known.values()

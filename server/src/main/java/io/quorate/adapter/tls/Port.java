@@ -3,7 +3,6 @@ package io.quorate.adapter.tls;
 import java.util.List;
 import java.util.Locale;
 
-/** The TCP ports of a node. */
 public enum Port {
     /** The client port. Without ALPN a client gets HTTP/1.1; one that offers both gets HTTP/2. */
     CLIENT(Protocol.HTTP_1, Protocol.HTTP_2),

@@ -40,8 +40,8 @@ public final class TlsDialler {
     }
 
     /**
-     * The first handler of a new connection. Under {@code BOTH}, a connection to a port without TLS
-     * fails, and the next one to that port uses plain text.
+     * The first handler of a new connection. In mode {@code BOTH} (TLS optional), a connection to a
+     * port without TLS fails, and the next one to that port uses plain text.
      *
      * @param node the node whose certificate is expected; if empty, any node of this cluster
      */

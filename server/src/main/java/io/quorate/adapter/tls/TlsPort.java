@@ -93,10 +93,7 @@ public final class TlsPort {
             this.entry = entry;
         }
 
-        /**
-         * Refuses plain text under {@code ONLY}, except at the HTTP port, which still serves
-         * probes.
-         */
+        /** Refuses plain text on a TLS-only port, except on the HTTP port, for health probes. */
         @Override
         boolean plain(ChannelHandlerContext context, Protocol protocol) {
             if (mode != TlsMode.ONLY || port == Port.HTTP) {
@@ -161,9 +158,9 @@ public final class TlsPort {
         }
 
         /**
-         * Hands a connection to the later handlers after its handshake. At the peer port, a
-         * connection without a node certificate keeps the time and byte limits of a handshake, and
-         * stays open only to be told that it is refused.
+         * Passes a connection to the later handlers after its TLS handshake. At the peer port, a
+         * caller without a node certificate stays connected only to receive its refusal, so the
+         * handshake's time and byte limits still apply to it.
          */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =

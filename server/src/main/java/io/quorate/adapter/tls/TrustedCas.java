@@ -27,7 +27,7 @@ record TrustedCas(Path file, X509TrustManager verifier) {
         SERVER
     }
 
-    /** JSSE's name for the TLS 1.3 key exchange. It requires a key that is valid for signing. */
+    /** The {@code authType} that the JDK's trust manager expects for TLS 1.3 (signing keys). */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
     static TrustedCas of(PemFile file) throws CertificateFileException {
@@ -44,7 +44,7 @@ record TrustedCas(Path file, X509TrustManager verifier) {
         }
     }
 
-    /** Whether one of these CAs has the key of a certificate. */
+    /** Whether one of these CAs has the same public key as the given certificate. */
     boolean hasKeyOf(X509Certificate certificate) {
         return Stream.of(verifier.getAcceptedIssuers())
                 .anyMatch(ca -> ca.getPublicKey().equals(certificate.getPublicKey()));

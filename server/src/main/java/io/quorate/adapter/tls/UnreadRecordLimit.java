@@ -13,8 +13,8 @@ import io.netty.channel.ChannelPromise;
 final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {
 
     /**
-     * The most TLS records that may be written while the socket is full. It is high, because HTTP/2
-     * may legitimately write two header frames per call even then.
+     * The most TLS records that may be written while the socket's send buffer is full. The limit is
+     * high, because HTTP/2 flow control does not hold back the two header frames of each call.
      */
     static final int RECORDS_MAX = 20_000;
 

@@ -61,7 +61,10 @@ final class VerifiedConnections {
         return Optional.of(names.identity(chain.getFirst()));
     }
 
-    /** Rechecks connections whose chain has expired or predates a reload. Not on an event loop. */
+    /**
+     * Verifies again each connection whose certificate has expired, or whose CAs were reloaded
+     * since its last check. Do not call it on an event loop.
+     */
     void verifyAll(TlsContext current) {
         Instant now = Instant.now();
         open.forEach(

@@ -72,7 +72,7 @@ final class EffectiveConfig {
             case CLIENT_LISTEN -> addresses.clientListen();
             case PEER_LISTEN -> addresses.peerListen();
             case HTTP_LISTEN -> addresses.httpListen();
-            // The system replaces port 0 when the node listens.
+            // Show port 0 as unset: the real port is known only once the node listens.
             case ADVERTISE_CLIENT ->
                     addresses.advertiseClient().port() == 0 ? "" : addresses.advertiseClient();
             case ADVERTISE_PEER -> config.advertisePeer();

@@ -42,7 +42,8 @@ public record KvdConfig(
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
      * @param zone empty if none is set
-     * @param standbyTimeout zero turns it off; empty keeps the cluster's current value
+     * @param standbyTimeout how long the node serves without contact to each site; zero for no
+     *     limit, empty to keep the cluster's current value
      */
     public record Node(
             NodeId id, Path dataDir, String zone, String site, Optional<Duration> standbyTimeout) {}
@@ -214,7 +215,6 @@ public record KvdConfig(
         return new NodeTls.Owner(cluster.name(), id(), addresses.advertiseClient().host());
     }
 
-    /** Whether this node joins an existing cluster. */
     public boolean isJoining() {
         return !cluster.join().isEmpty();
     }

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The version of {@code kvd}. */
 public final class KvdVersion {
 
     private static final String POM_PROPERTIES =

@@ -40,7 +40,7 @@ final class SettingParsers {
     /** The longest election timeout. With more, the cluster could be leaderless for minutes. */
     static final Duration ELECTION_TIMEOUT_MAX = Duration.ofMinutes(1);
 
-    /** The longest standby timeout. A promotion has to wait for that timeout to pass. */
+    /** The longest {@code --standby-timeout}, which delays the failover to a standby site. */
     static final Duration STANDBY_TIMEOUT_MAX = Duration.ofHours(1);
 
     /**
@@ -70,7 +70,7 @@ final class SettingParsers {
     /** The highest rate setting, in bytes a second: networks are no faster. */
     static final long RATE_MAX = 64L << 30;
 
-    /** The shortest history retention: a few times the interval at which it is checked. */
+    /** The shortest history retention; a few times the interval of the compaction check. */
     static final Duration HISTORY_KEEP_MIN = Duration.ofSeconds(1);
 
     /** The longest history retention that can be given as a duration. */
@@ -82,7 +82,7 @@ final class SettingParsers {
     /** The fewest PBKDF2 iterations, the minimum that RFC 8018 recommends. */
     private static final int PASSWORD_ROUNDS_MIN = 1_000;
 
-    /** The most PBKDF2 iterations. A sign-in then takes seconds, within the client's timeout. */
+    /** The most PBKDF2 iterations. With many more, a sign-in would exceed the client's timeout. */
     private static final int PASSWORD_ROUNDS_MAX = 10_000_000;
 
     /** The longest DNS name, in characters (RFC 1035, section 2.3.4). */

@@ -1,6 +1,5 @@
 package io.quorate.boot.exit;
 
-/** The exit codes of {@code kvd}. */
 public enum ExitCode {
     DONE(0, "stopped on request, or only printed something"),
     CANNOT_START(1, "cannot start: the data directory or an address is not available"),

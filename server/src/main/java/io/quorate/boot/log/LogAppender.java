@@ -60,9 +60,9 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /**
-     * The key under which an event is rate limited; empty if it has no limit. Limits apply to the
-     * lines of libraries and to warnings of packages that handle outside input, because any caller
-     * can trigger those. A library's messages vary freely, so their key is only the logger's name.
+     * The rate limiter's key for a log event; empty if the event is not limited. Outsiders can
+     * trigger library messages, and warnings in packages that handle their input, so both are
+     * limited. Library texts vary freely, so their key is just the logger's name.
      */
     private static Optional<String> limitedKind(ILoggingEvent event) {
         String logger = event.getLoggerName();

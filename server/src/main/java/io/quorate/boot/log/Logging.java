@@ -34,7 +34,7 @@ public final class Logging {
 
     /**
      * The gRPC loggers to silence: they log every abandoned call, oversized request and failed DNS
-     * lookup at length. Holding them keeps their levels from being garbage collected.
+     * lookup at length. The JDK holds loggers weakly, so this list keeps them and their levels.
      */
     private static final List<java.util.logging.Logger> NOISY_GRPC_LOGGERS =
             Stream.of(

@@ -60,8 +60,8 @@ final class BackupRestorer {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestorer.class);
 
     /**
-     * Hashed into the restore id. Change it whenever {@link KeyValueMachine#beginEpoch} changes
-     * behavior.
+     * Hashed into a restored cluster's id, so that releases that restore differently reject each
+     * other. Change it whenever {@link KeyValueMachine#beginEpoch} changes behavior.
      */
     private static final Bytes RESTORE_SEMANTICS =
             Bytes.utf8("revisions, ids and the secrets of rings begin anew");
@@ -79,7 +79,7 @@ final class BackupRestorer {
     /** The last entry of each restored state. The group's new log begins after it. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
-    /** Each group's saved contents, to detect partly saved cross-group transactions. */
+    /** What the backup holds of each group; reveals transactions saved in only some groups. */
     private final SortedMap<GroupId, SnapshotContents> saved = new TreeMap<>();
 
     BackupRestorer(NodeId self, BackupReader backup, long clusterId, StateOpener stateOpener) {
@@ -206,8 +206,8 @@ final class BackupRestorer {
     }
 
     /**
-     * Restores a ring (a quorum keyspace). Every member gets all saved rows, and the new replicas
-     * then take new positions in the ring.
+     * Restores a quorum keyspace from the backup. Every member gets all saved rows, and the
+     * keyspace gets a new replica set.
      */
     private void restoreRing(KeyspaceLocation location, Manifest part) throws IOException {
         GroupId ring = location.group();
@@ -221,8 +221,8 @@ final class BackupRestorer {
     }
 
     /**
-     * Deletes a keyspace from the restored group 1. It was deleted during the backup, after group
-     * 1's snapshot was taken.
+     * Deletes a keyspace that the restored group 1 lists but the backup lacks. Such a keyspace was
+     * deleted while the backup ran, after group 1's snapshot was taken.
      */
     private static void delete(
             KeyspaceLocation location, KeyValueMachine first, StateDirectories directories)

@@ -120,9 +120,7 @@ public final class RootPasswordReset implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the stored record of a reset to this password, and writes it first if there is none.
-     */
+    /** Persists that a reset to this password has begun, or returns the earlier such record. */
     private RootResetFile begin(long generation) throws IOException {
         Optional<RootResetFile> earlier =
                 RootResetFile.read(dataDir)

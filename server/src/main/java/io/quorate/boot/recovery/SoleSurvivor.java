@@ -115,8 +115,8 @@ public final class SoleSurvivor {
                 soleMember(self, first, storage.first().state().epoch(), storage.promotion());
         List<GroupAppend> appends = records(logs, alone);
         boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
-        // Make older releases refuse the directory: they would mistake the new epoch for a site
-        // promotion, or fail on it.
+        // Make older releases refuse the data directory. They would mistake the epoch that this
+        // recovery begins for a standby site's promotion, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
         if (!appends.isEmpty()) storage.journal().write(appends);
         boolean fences =
@@ -188,8 +188,8 @@ public final class SoleSurvivor {
     }
 
     /**
-     * Whether a standby site was promoted without this node. If so, this node must neither shut out
-     * the promoted members nor begin a higher epoch than theirs.
+     * Whether a standby site was promoted without this node. If so, the recovery must not fence the
+     * promoted members, nor take a higher epoch than theirs.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();

@@ -31,7 +31,6 @@ final class ChecksummedFile {
 
     private ChecksummedFile() {}
 
-    /** What a read of the file has found. */
     sealed interface Content {
         record Missing() implements Content {}
 

@@ -202,8 +202,8 @@ public record DataDirectory(
     }
 
     /**
-     * Makes this node's subdirectories owner-only, for when the top directory cannot be. In
-     * Kubernetes, a volume's root may belong to root and the pod's group (2775).
+     * Makes the subdirectories owner-only. Used if the data directory's own mode cannot be changed,
+     * as on a Kubernetes volume that belongs to root and the pod's group (mode 2775).
      */
     private static void restrictSubdirectories(Path path) throws IOException {
         try (var parts = Files.newDirectoryStream(path, Files::isDirectory)) {

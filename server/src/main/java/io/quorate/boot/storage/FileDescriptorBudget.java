@@ -26,10 +26,7 @@ public record FileDescriptorBudget(long limit) {
     /** The fewest descriptors that any consumer gets. With fewer, it could not work. */
     private static final int SHARE_MIN = 16;
 
-    /**
-     * New stores are allowed only while all stores need at most the file descriptor limit divided
-     * by this.
-     */
+    /** New keyspaces are refused once the stores would need over half of the descriptors. */
     private static final int NEW_STORES_DIVISOR = 2;
 
     private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -61,15 +58,15 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The number of stores at which this node makes the cluster refuse new groups and rings. */
+    /** The most stores for which this node has descriptors to spare; it vetoes creating more. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
     }
 
     /**
-     * The most stores that this node opens. It exceeds {@link #storesCreatedMax}, because the
-     * cluster may already have more groups than this node would let it create.
+     * The most stores that this node opens. This exceeds {@link #storesCreatedMax}, the limit for
+     * creating groups, because existing groups may already be over that limit.
      */
     public int storesOpenedMax() {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);

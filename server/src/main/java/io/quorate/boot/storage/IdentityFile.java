@@ -45,7 +45,7 @@ public record IdentityFile(
 
     static final String FILE = "identity";
 
-    /** Serializes format changes, which a new roster and a new cluster version can both cause. */
+    /** The lock for raising the file's format number, which two threads may do at once. */
     private static final Object WRITING = new Object();
 
     private static final Pattern FORMAT_LINE =
@@ -83,9 +83,8 @@ public record IdentityFile(
     }
 
     /**
-     * The directory format for a cluster version. Each version after {@code WITH_SITES} has its
-     * own, so that an older release refuses the directory before it meets data that it cannot
-     * decode.
+     * The data directory's format number for a cluster version. Each version after {@code
+     * WITH_SITES} raises it, so that an older release refuses data that it cannot decode.
      */
     static int formatOf(int clusterVersion) {
         return clusterVersion <= ClusterVersion.WITH_SITES

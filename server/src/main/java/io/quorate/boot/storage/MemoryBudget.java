@@ -22,8 +22,8 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     private static final long MIB = 1 << 20;
 
     /**
-     * The usable part of the launcher's 384 MiB heap. On a smaller heap, the fixed budgets shrink
-     * in proportion.
+     * The usable part of the default 384 MiB heap. On a smaller heap, the fixed budgets shrink in
+     * proportion.
      */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
@@ -38,7 +38,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     /** The heap that one lease or registered client takes: two map entries and their records. */
     private static final long LEASE_BYTES = 170;
 
-    /** Leases and registered clients together may take the heap size divided by this. */
+    /** Leases and exactly-once client sessions may together take 1/11 of the heap. */
     private static final int LEASE_HEAP_DIVISOR = 11;
 
     /** Snapshot chunks may take a tenth of the direct memory. */
@@ -70,8 +70,8 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     }
 
     /**
-     * The budget for unapplied log entries. At full size it exceeds one engine's limit, so a group
-     * with a stalled store cannot take it all.
+     * The node's memory budget for unapplied log entries. With the default heap it exceeds one
+     * group's limit, so a group whose store has stalled cannot take it all.
      */
     long unappliedBytes() {
         return scaled(72 * MIB);

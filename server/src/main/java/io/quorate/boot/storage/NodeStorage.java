@@ -48,8 +48,8 @@ public record NodeStorage(
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
     /**
-     * The largest journal batch. With small segments the limit is a quarter of a segment, which
-     * still fits any command.
+     * The most bytes in one journal write. With small segment files the limit is a quarter of a
+     * segment instead, which still fits any command.
      */
     static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -136,8 +136,8 @@ public record NodeStorage(
     }
 
     /**
-     * What startup expects of the journal: a recorded id, any journal, or possibly none. A node
-     * that has met a peer or held a second group must have one.
+     * Which journal must exist at startup: the one with the recorded id, or else any. It may be
+     * missing only if the node has never met a peer or hosted a second group.
      */
     private static ExpectedJournal expectedJournal(
             Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {
@@ -147,8 +147,8 @@ public record NodeStorage(
     }
 
     /**
-     * Returns the journal binding, and writes one if it is missing. A node that has never met a
-     * peer has never voted, so it counts as new even if an older release created its directory.
+     * Returns the file that ties the data directory to its journal, and writes it if it is missing.
+     * The directory is then marked as new if the node has never met a peer, and so never voted.
      */
     private static JournalBinding bindJournal(
             Optional<JournalBinding> known, DataDirectory directory, Journal journal)

@@ -30,9 +30,7 @@ public final class PromotionFile {
         ChecksummedFile.write(dataDir.resolve(FILE), "state: " + encoded + "\n");
     }
 
-    /**
-     * Durably deletes the file, so that no site promotion keeps this node from serving any more.
-     */
+    /** Durably deletes the file, so that a past site promotion no longer fences this node. */
     public static void delete(Path dataDir) throws IOException {
         if (Files.deleteIfExists(dataDir.resolve(FILE))) FileDisk.fsync(dataDir);
     }

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * proposed, so a crash cannot make the node forget a completed reset.
  *
  * @param passwordHash a salted, slow hash, as for users' passwords
- * @param generation root's credential generation (revocation counter) before the reset, which
- *     increments it; -1 if authentication was off
+ * @param generation root's revocation counter before the reset; -1 if authentication was off. The
+ *     reset increments the counter, which shows that it is done
  */
 public record RootResetFile(String passwordHash, long generation) {
 

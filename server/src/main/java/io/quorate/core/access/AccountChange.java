@@ -16,7 +16,7 @@ public sealed interface AccountChange {
      */
     record Enable(String rootPasswordHash) implements AccountChange {}
 
-    /** Enables authentication with the role root for anonymous, so setup needs no sign-in. */
+    /** Enables authentication, but gives anonymous callers the root role so setup can go on. */
     record EnableOpenly() implements AccountChange {}
 
     /** Disables authentication, but keeps the users and roles. */
@@ -48,7 +48,7 @@ public sealed interface AccountChange {
 
     record RemoveGrants(String role, List<Grant> grants) implements AccountChange {}
 
-    /** Stores a member's public key, which verifies its tokens. The revision does not change. */
+    /** Stores the public key that verifies a member's tokens. Creates no new revision. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
     /** Whether this change enables authentication. All others are refused while it is off. */

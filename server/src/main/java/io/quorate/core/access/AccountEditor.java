@@ -36,8 +36,8 @@ public final class AccountEditor {
     public static final int GRANTS_PER_ROLE_MAX = 128;
 
     /**
-     * The most signing keys kept. Each start of a member adds at most one, and only the keys of the
-     * last hour matter.
+     * The most token signing keys that are kept. Each start of a member adds at most one. Tokens
+     * expire after an hour, so the keys of earlier runs are soon useless.
      */
     static final int SIGNING_KEYS_MAX = 128;
 
@@ -150,7 +150,7 @@ public final class AccountEditor {
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        // Anonymous may still have the role root from a setup that was never finished.
+        // An unfinished setup of authentication may have left anonymous with the root role.
         anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
         users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));

@@ -62,7 +62,7 @@ public record Accounts(
         return isEnabled && owner(Caller.ANONYMOUS).isRoot();
     }
 
-    /** The owner under which a caller creates and looks up leases and registered clients. */
+    /** The identity that decides which leases and exactly-once clients a caller owns and sees. */
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;
         return Owner.of(caller, privileges(caller));

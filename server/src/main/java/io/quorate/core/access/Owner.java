@@ -9,10 +9,10 @@ import java.util.Optional;
  */
 public record Owner(long user, boolean isRoot) {
 
-    /** The owner for the cluster itself, and for every caller while authentication is off. */
+    /** Sees all leases and clients. Used internally, and while authentication is off. */
     public static final Owner ANYONE = new Owner(0, true);
 
-    /** The owner for a caller, whose privileges are empty if its credential is no longer valid. */
+    /** A caller as an owner of leases. {@code privileges} is empty for a revoked credential. */
     public static Owner of(Caller caller, Optional<Privileges> privileges) {
         return new Owner(caller.user(), privileges.isPresent() && privileges.get().has(Right.ROOT));
     }

@@ -113,13 +113,13 @@ public final class Privileges {
         return Bytes.wrap(key);
     }
 
-    /** These privileges as before cluster version 9, when locks needed the lock permission. */
+    /** These privileges under the rule before cluster version 9: locks need the LOCK right. */
     public Privileges needingRightLock() {
         if (byOldRule.isEmpty()) byOldRule = Optional.of(new Privileges(user, roles, true));
         return byOldRule.get();
     }
 
-    /** Whether the user may use the lock of a key. A lock NAME has the keys NAME/LEASE. */
+    /** Whether the user may use the lock that a key, of the form NAME/LEASE, belongs to. */
     public boolean coversLockOf(int keyspace, Bytes key) {
         int slash = key.size() - 1;
         while (slash > 0 && key.at(slash) != '/') slash--;

@@ -44,13 +44,13 @@ public final class ClusterVersion {
     /** The version that brought sites, their switchover and promotion, and relays. */
     public static final int WITH_SITES = 8;
 
-    /** The version that reserves room in the lease and client tables for users who hold few. */
+    /** The version from which one user cannot use up all leases or client registrations. */
     public static final int WITH_RESERVES = 9;
 
     /** The version that brought {@link Command.SkipRevisions}. */
     public static final int WITH_REVISION_SKIPS = 9;
 
-    /** The version whose members report their revisions to the coordinator of a promotion. */
+    /** The version from which members report their revisions during a standby site's promotion. */
     public static final int WITH_REPORTED_REVISIONS = 9;
 
     /** The version that added sliding token expiry, and etcd's rules for root and for locks. */
@@ -60,9 +60,9 @@ public final class ClusterVersion {
     public static final int NEWEST = WITH_RESERVES;
 
     /**
-     * The versions of the rules for applying a command. All replicas must use the same rules: the
-     * leader flags each command that uses those of version 2, and those of version 9 hold for every
-     * entry after the one that raises the cluster version.
+     * The versions of the rules for applying a command; all replicas must use the same. Version 2
+     * applies to commands that the leader has flagged for it. Version 9 applies to all entries
+     * after the one that raises the cluster to version 9.
      */
     public enum ApplyRules {
         OF_VERSION_1,
@@ -74,8 +74,8 @@ public final class ClusterVersion {
          */
         OF_VERSION_2,
         /**
-         * The lease and client tables have reserve capacity for users who hold few entries. A
-         * transaction may replace and delete more bytes than it may return.
+         * The rules since cluster version 9. Full lease and client tables still admit users who own
+         * few entries. A transaction may overwrite or delete more bytes than it may return.
          */
         OF_VERSION_9
     }

@@ -25,7 +25,7 @@ public sealed interface Command {
     /** A command that only members propose, never on behalf of a user. */
     sealed interface Internal extends Command {}
 
-    /** A command that changes keys: alone, with a fencing token, or across groups. */
+    /** A command that changes keys: a plain change, a fenced one, or a cross-group transaction. */
     sealed interface Write extends Command {}
 
     /** A command that changes keys, and that a transaction may contain. */
@@ -94,7 +94,7 @@ public sealed interface Command {
 
         /**
          * The other groups in which this transaction writes; none if the given part only reads. A
-         * consistent backup has the writes of all these groups or of none.
+         * backup is consistent only if it has the transaction's writes in all groups or in none.
          */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
@@ -137,8 +137,8 @@ public sealed interface Command {
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
     /**
-     * Removes a participant's records of transactions that the coordinator has closed. A closed
-     * transaction that still holds locks was aborted.
+     * Makes a participant forget the transactions that their coordinator has closed. If one of them
+     * still holds locks here, it was aborted, and its locks are released.
      */
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
@@ -254,8 +254,8 @@ public sealed interface Command {
     record RaiseVersion(int version) implements Internal {}
 
     /**
-     * Compares the state hashes that the members reported for an earlier entry. The members next
-     * report their hashes as of this entry.
+     * Compares the state hashes that the members reported for an earlier log entry. It also marks
+     * the point at which they take the hashes for the next comparison.
      */
     record CompareDigests(DigestReports reports) implements Internal {}
 

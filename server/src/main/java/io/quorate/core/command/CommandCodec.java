@@ -96,7 +96,6 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** Encodes a command into a new array. */
     public static Bytes encode(Command command) {
         RowWriter to = new RowWriter(expectedBytes(command)).unsignedByte(FORMAT);
         switch (command) {
@@ -157,7 +156,7 @@ public final class CommandCodec {
         return to.done();
     }
 
-    /** Writes a user's command. It always uses the rules of version 2, which predate users. */
+    /** Encodes a command with its user. Users came after cluster version 2, so its flag is set. */
     private static void write(RowWriter to, Command.By by) {
         Bytes command = encode(by.command());
         int flags =
@@ -336,7 +335,7 @@ public final class CommandCodec {
                 : ApplyRules.OF_VERSION_2;
     }
 
-    /** Whether an encoded command may behave differently under the rules of version 2. */
+    /** Whether a command's result may differ between cluster versions 1 and 2. */
     public static boolean hasNewerRules(Bytes command) {
         if (needsUsers(command)) return false;
         return dependsOnTime(command)

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record Compare(Keys keys, Test test) {
 
-    /** The encoded target of a test of the value. Those of numeric fields follow from 1. */
+    /** The byte that encodes a comparison of the value. Numeric fields use 1 and up. */
     private static final int VALUE = 0;
 
     private static final int ONE = 0;
@@ -63,7 +63,7 @@ public record Compare(Keys keys, Test test) {
         }
     }
 
-    /** A test of one version. */
+    /** A comparison of a key's value, or of one of its numeric fields, with an operand. */
     public sealed interface Test {
 
         /** Compares a numeric field of the version. */

@@ -9,7 +9,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 import java.util.Optional;
 
-/** Each member's report on its state after the entry at a log index; 0 before any report. */
+/** All members' state hashes as of one log index, which is 0 before the first check. */
 public record DigestReports(long index, List<DigestReport> all) {
 
     public static final DigestReports NONE = new DigestReports(0, List.of());

@@ -36,10 +36,10 @@ public sealed interface DigestVerdict {
     record Diverged() implements DigestVerdict {}
 
     /**
-     * Whether a change of the voters is safe under this verdict. Most of the new voters must not be
-     * known to be corrupt, because a state can only be replaced by that of a majority. A change is
-     * also allowed if it removes only corrupt voters. While the states have diverged, every change
-     * is allowed, because nobody can tell which are corrupt.
+     * Whether a membership change is safe, given which members are corrupt. A corrupt state is
+     * repaired by copying a majority's, so most of the new voters must be intact. A change that
+     * removes only corrupt voters is allowed too. If the states have diverged, nobody can tell
+     * which are corrupt, and every change is allowed.
      *
      * @param now the voters before the change
      * @param next the voters after the change
@@ -58,9 +58,8 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Derives the verdict from the reports. A corrupt member's expected digest counts toward a
-     * majority, because it was computed while applying entries, not from the corrupt rows. But no
-     * member may copy a corrupt state.
+     * Derives the verdict from the reports. A member with corrupt rows still counts toward a
+     * majority with the digest that it computed while applying entries. Its state is never copied.
      *
      * <p>A known divergence lasts until a majority is known to agree. It does not end because a
      * differing member stops reporting.

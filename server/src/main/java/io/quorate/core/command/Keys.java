@@ -7,7 +7,6 @@ import io.quorate.core.store.RowWriter;
 /** The keys that an operation concerns. */
 public sealed interface Keys {
 
-    /** The keyspace of the keys. */
     int keyspace();
 
     /** Encodes the keys in a command: {@code keyspace, key} or {@code keyspace, start, end}. */

@@ -61,20 +61,20 @@ public final class Limits {
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
-     * How many bytes of versions one entry may replace, delete and read, unless it is a single
-     * version. Changing it would make replicas diverge.
+     * How many bytes of stored values one log entry may overwrite, delete or return. A single value
+     * may be larger. Changing the limit would make replicas diverge.
      */
     public static final int ENTRY_BYTES_MAX = 2 << 20;
 
     /**
-     * How many bytes of versions a transaction may replace and delete, from cluster version 9 on.
-     * They are copied into the history. Changing the limit would make replicas diverge.
+     * How many bytes of stored values a transaction may overwrite or delete, from cluster version 9
+     * on. They are copied into the history. Changing the limit would make replicas diverge.
      */
     public static final int TXN_ENDED_BYTES_MAX = 16 << 20;
 
     /**
-     * How many bytes of versions one entry may read for any purpose, from cluster version 2 on.
-     * That takes a slow disk tenths of a second. Changing the limit would make replicas diverge.
+     * How many stored bytes one log entry may read, from cluster version 2 on. A slow disk reads
+     * that in tenths of a second. Changing the limit would make replicas diverge.
      */
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
 
@@ -90,7 +90,7 @@ public final class Limits {
      */
     public static final int BULK_KEYS_MAX = 200_000;
 
-    /** The most bytes of keys and values that a bulk delete removes. A watch may buffer all. */
+    /** The most key and value bytes in one bulk delete, since a watch may buffer them all. */
     public static final int BULK_BYTES_MAX = 128 << 20;
 
     /**
@@ -117,15 +117,15 @@ public final class Limits {
     public static final int LEASES_MAX = 100_000;
 
     /**
-     * Extra room in the lease table and in the client table, reserved for users who hold few
-     * entries. Changing it would make replicas diverge.
+     * How many leases, and how many clients, are admitted beyond the normal limit for users who own
+     * few. Changing it would make replicas diverge.
      */
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
-     * The highest revision that {@code SkipRevisions} may reach. A restore or failover raises the
-     * revision by more than this, so the new revision is above that of any lost {@code
-     * SkipRevisions}. Changing the limit would make replicas diverge.
+     * The highest revision that {@code SkipRevisions} may jump to. A restore or failover adds more
+     * than this to the revision, so it never reuses a revision even if such a jump was lost.
+     * Changing the limit would make replicas diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 

@@ -33,8 +33,8 @@ final class OperationCodec {
     private static final int FENCE = 4;
 
     /**
-     * A flag of puts: the fields start with a time to live. On a transaction, the flag shows
-     * without decoding that a put inside has a time to live.
+     * On a put, this flag means that the fields start with a time to live. On a transaction, it
+     * means that a put inside has one, which can then be seen without decoding.
      */
     private static final int TTL = 8;
 

@@ -171,7 +171,6 @@ public final class OutcomeCodec {
         };
     }
 
-    /** Reads a list of outcomes. */
     public static List<Outcome> readAll(RowReader from) {
         return from.list(() -> read(from));
     }

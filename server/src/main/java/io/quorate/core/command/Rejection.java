@@ -10,7 +10,7 @@ public sealed interface Rejection {
     /** The command's ranges hold more than the {@code max} keys that one log entry may read. */
     record TooManyKeys(int max) implements Rejection {}
 
-    /** The command replaces, removes or reads more than the {@code max} bytes of one entry. */
+    /** The command replaces, removes or reads over {@code max} bytes, the limit per log entry. */
     record TooManyBytes(int max) implements Rejection {}
 
     /** The revision is already compacted. {@code floor} is the first one that can be read. */
@@ -49,7 +49,7 @@ public sealed interface Rejection {
      */
     record StaleFence(long expected, long found) implements Rejection {}
 
-    /** A two-phase commit has locked a key of the command. Not cached, so a retry can succeed. */
+    /** A two-phase commit has locked one of the command's keys. A later retry can succeed. */
     record KeyLocked() implements Rejection {}
 
     /** A two-phase commit was aborted at its deadline, because this group had not voted. */
@@ -82,8 +82,8 @@ public sealed interface Rejection {
     record TooManyClients(int max) implements Rejection {}
 
     /**
-     * A rejection about users or permissions. It is cached for retries only if it was a
-     * participant's vote in two-phase commit.
+     * A rejection about users or permissions. A retry is checked afresh, unless the rejection was a
+     * participant's vote in two-phase commit, which is cached.
      */
     sealed interface OfUsers extends Rejection {}
 

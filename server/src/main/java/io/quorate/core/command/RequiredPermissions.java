@@ -60,9 +60,9 @@ public final class RequiredPermissions {
     }
 
     /**
-     * Whether members propose such a command on their own behalf. Any other command without a user
-     * runs as the anonymous user: a member accepted it before it knew that authentication was
-     * enabled.
+     * Whether members may propose this kind of command themselves, with no user to authorize. Other
+     * commands can lack a user too, if a member accepted them before it learned that authentication
+     * was enabled. Those run as the anonymous user.
      */
     public static boolean isOfMembers(Command command) {
         return switch (command) {
@@ -144,8 +144,8 @@ public final class RequiredPermissions {
     }
 
     /**
-     * The leases that a lock's command puts or compares. They must belong to the caller, like the
-     * lease of any put.
+     * The lease ids that a lock operation attaches to keys or compares. They must belong to the
+     * caller, like the lease of any put.
      */
     public static LongStream leasesOfLock(Operation operation) {
         return switch (operation) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Limits on transactions, which are checked before the proposal. Beside sizes, there is one rule:
- * no operation may put a key that another operation on the same path puts or deletes. Otherwise the
- * order of operations would decide something that clients cannot see in the keys.
+ * Validates a transaction before it is proposed. Besides size limits there is one rule: a key that
+ * an operation puts must not be put or deleted by another that can run with it. Otherwise the
+ * result would depend on their order, which clients cannot see within one revision.
  */
 final class TxnLimits {
 

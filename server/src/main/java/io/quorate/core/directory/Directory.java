@@ -143,8 +143,8 @@ public record Directory(
     }
 
     /**
-     * Replaces each ring that has no complete replica among the members with an empty ring. A site
-     * promotion calls this after {@link #inNextEpoch}, so the version does not change again.
+     * Gives an empty replica set to each quorum keyspace that has no complete replica among these
+     * members. Keeps the directory's version, which {@link #inNextEpoch} has just raised.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);
@@ -162,8 +162,8 @@ public record Directory(
     }
 
     /**
-     * The directory of a restored cluster. Members that reuse an old id keep its zone until they
-     * report a new one.
+     * The keyspace directory for a cluster restored from a backup. A new member with an old
+     * member's id inherits that member's zone until it reports its own.
      */
     public Directory restored(long clusterId) {
         var restored = locations.stream().map(location -> location.restored(clusterId)).toList();

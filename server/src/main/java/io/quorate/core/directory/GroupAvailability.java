@@ -64,7 +64,7 @@ public record GroupAvailability(
             return new AvailabilityImpact(
                     removed.isEmpty(), "cannot follow, because it " + noElection());
         }
-        // New voters count as ready, because they get their vote only after catching up.
+        // Count voters that are being added as ready: they vote only once they have caught up.
         SortedSet<NodeId> ready = without(next, cluster.voters());
         ready.addAll(without(up, allVoters()));
         ready.addAll(caughtUp);

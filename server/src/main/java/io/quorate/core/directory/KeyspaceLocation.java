@@ -62,7 +62,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return List.copyOf(hosts);
     }
 
-    /** The ring's new replicas after a switchover; empty if it need not or cannot move now. */
+    /** Moves a quorum keyspace's replicas off demoted voters; empty if not needed or possible. */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))
                 || ring.target().isPresent()
@@ -79,14 +79,14 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                 : Optional.of(new Ring.Target(ring.settings(), replicas));
     }
 
-    /** Whether this is a ring that has no complete replica on any of the given nodes. */
+    /** Whether this is a quorum keyspace with no complete replica on any of the given nodes. */
     public boolean isLostWithAllBut(Collection<NodeId> left) {
         return route instanceof Route.OnRing(Ring ring)
                 && Collections.disjoint(left, ring.at(Ring.Stage.FULL))
                 && Collections.disjoint(left, ring.at(Ring.Stage.RETIRING));
     }
 
-    /** This location with a new, empty ring that replaces the lost one. */
+    /** This quorum keyspace with a new, empty replica set, after all its replicas were lost. */
     KeyspaceLocation emptied(GroupId number, Members members, Zones zones) {
         Ring empty = ring().orElseThrow().successor(members.epoch(), members.voters(), zones);
         return new KeyspaceLocation(number, keyspace, new Route.OnRing(empty));

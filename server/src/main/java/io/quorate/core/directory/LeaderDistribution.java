@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.ToIntFunction;
 
-/** Balances leaders, so that no voter leads two groups more than another voter. */
+/** Balances leaders, so that the voters' numbers of led groups differ by at most one. */
 public final class LeaderDistribution {
 
     /** One node should transfer the leadership of a group to another. */

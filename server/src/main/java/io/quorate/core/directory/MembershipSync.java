@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * reverses: it adds a node, or removes one that the cluster has removed. A node that is merely
  * absent from the view stays.
  *
- * <p>Only a switchover demotes voters, so the group logs the switchover's number and ignores the
- * voters of older memberships. Addresses may revert, which is harmless because connections use
- * those of group 1.
+ * <p>Voters are demoted only by a switchover (a planned move of the votes to another site). The
+ * group logs each switchover's number, and ignores voters from a view older than that. A stale view
+ * may bring back an old address, which is harmless: connections use group 1's addresses.
  */
 public final class MembershipSync {
 
@@ -70,9 +70,9 @@ public final class MembershipSync {
     }
 
     /**
-     * Whether a node should vote in the group. One that is still catching up in group 1 should not:
-     * it may fail and the operator may cancel the change, which could leave the group without a
-     * majority.
+     * Whether a node should vote in the group. A new node that is still catching up in group 1
+     * should not. If it fails and the operator cancels its addition, the group could be left
+     * without a majority.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());

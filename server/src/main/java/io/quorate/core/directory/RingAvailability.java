@@ -45,10 +45,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * The impact of a membership change: safe if enough replicas for R and W serve once the new
-     * ones have joined. If the ring already has too few, the change is safe unless it leaves fewer,
-     * so that a repair is not blocked. Removing W replicas that are down is unsafe; if W is 1, it
-     * only causes a warning.
+     * Whether a membership change is safe for the keyspace: enough replicas for R and W must serve
+     * once the new ones have joined. If too few serve already, any change that leaves no fewer is
+     * safe, so that repairs are possible. Removing W replicas that are down may lose acknowledged
+     * writes and is unsafe; with W=1 it only causes a warning.
      *
      * @param cluster group 1's members before the change
      */
@@ -64,7 +64,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
                     "is being altered to need "
                             + neededInTheEnd
                             + " replicas; too few voters would be left");
-        // New voters count as present, because they get their vote only after catching up.
+        // Count voters that are being added as up: they vote only once they have caught up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
         present.addAll(up);
         Ring next = ring.after(new RingChange.Follow(), voters, zones);
@@ -104,10 +104,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * The leaving replicas that are down, if removing them would lose writes. The ring stops
-     * waiting for them as soon as another replica has the ring's data, even if that replica is full
-     * or down for now. Replicas removed earlier count as lost too, until their successors have
-     * joined.
+     * The replicas that are down and being removed, if acknowledged writes may exist only on them:
+     * that is, if W or more copies are missing. Copies removed earlier count as missing until their
+     * replacements have joined. Empty if no other replica has data, even one that is down or out of
+     * space, because the removal then waits for these replicas.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The site of each member, recorded once any member names one. Promoting a site needs a majority of
- * its members. A site therefore changes by one member at a time, so that its majorities before and
- * after a change overlap.
+ * Maps each member to its site (data center), once any member is configured with one. Failover to a
+ * site needs a majority of that site's members. So a site changes by one member at a time, and its
+ * majorities before and after a change overlap.
  *
  * @param version grows by one with each change
  * @param timeoutNanos a node serves only while a majority of each site has answered it within this
@@ -60,28 +60,29 @@ public record Sites(
         return members;
     }
 
-    /** The size of a site's majority. */
+    /** How many members make a majority of this site. */
     public int majority(String site) {
         return members(site).size() / 2 + 1;
     }
 
-    /** Whether the members of a site that meet a condition are its majority. */
+    /** Whether a majority of a site's members meet a condition. */
     public boolean isMajority(String site, Predicate<NodeId> counts) {
         return members(site).stream().filter(counts).count() >= majority(site);
     }
 
     /**
-     * The next step toward the members' configured sites; empty if there is none now.
+     * The next step from the recorded sites toward the configured ones; empty if there is none now.
+     * A site changes again only once a majority of it has stored this version, and only nodes that
+     * have stored it can join a site.
      *
-     * @param wanted the site of each member
-     * @param hasStored whether a node has this version on its disk. A site changes again only once
-     *     a majority of it has, and admits only nodes that have
+     * @param wanted the configured site of each member
+     * @param hasStored whether a node has this version on its disk
      */
     public Optional<Sites> next(
             Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
         Set<String> changeable = names();
-        // Count removed nodes as having stored this version: they take part in no promotion, and
-        // may never respond again.
+        // Do not wait for removed nodes to store this version: they may never respond again, and
+        // they take part in no failover.
         changeable.removeIf(
                 site -> !isMajority(site, hasStored.or(node -> !wanted.containsKey(node))));
         Predicate<String> mayChange = site -> changeable.contains(site) || members(site).isEmpty();

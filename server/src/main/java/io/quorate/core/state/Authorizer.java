@@ -56,8 +56,8 @@ record Authorizer(
                     request.command() instanceof Command.Once once
                             ? clients.earlierOutcome(once, owner)
                             : Optional.empty();
-            // An earlier attempt began a transaction across groups whose outcome is not known yet,
-            // so make the client retry.
+            // An earlier attempt of this write began a two-phase commit that may still succeed.
+            // Make the client retry, rather than tell it that the write was denied.
             if (earlier.filter(Outcome.Begun.class::isInstance).isPresent())
                 return new Verdict.Refuse(new Rejection.KeyLocked());
             boolean wasDone = earlier.filter(Authorizer::isDone).isPresent();
@@ -85,7 +85,7 @@ record Authorizer(
                 || why instanceof Rejection.ResponseNotCached;
     }
 
-    /** Finds a lease that a lock's command uses but that belongs to another user. */
+    /** Finds a lease that a lock operation uses although it belongs to another user. */
     private OptionalLong foreignLease(Command.By request, Owner owner) {
         return request.purpose() == Command.Purpose.LOCK
                         && request.command() instanceof Command.Change change

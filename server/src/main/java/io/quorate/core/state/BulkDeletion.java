@@ -65,7 +65,7 @@ final class BulkDeletion {
     private Phase phase = Phase.MEASURING;
     private Optional<Rejection> rejection = Optional.empty();
 
-    /** The row key at which the next step's scan begins. */
+    /** The row key at which the bulk delete resumes its scan. */
     private Bytes next;
 
     private Usage usage = Usage.NONE;

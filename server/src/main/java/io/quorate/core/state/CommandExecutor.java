@@ -137,7 +137,7 @@ final class CommandExecutor {
         return budget.rejection().<Outcome>map(Outcome.Refused::new).orElse(outcome);
     }
 
-    /** How much the last dry run would grow each keyspace. Shrinkage counts as 0 until commit. */
+    /** How much the last dry run would grow each keyspace; 0 for one that it would shrink. */
     SortedMap<Integer, Usage> growth() {
         SortedMap<Integer, Usage> growth = new TreeMap<>();
         for (EntryChanges.Change change : entryChanges.changes())
@@ -164,7 +164,7 @@ final class CommandExecutor {
         return outcome;
     }
 
-    /** Releases the last entry's rows, which an idle group would otherwise keep in memory. */
+    /** Frees the last log entry's changes, which an idle group would otherwise keep in memory. */
     void endBatch() {
         entryChanges.begin();
     }
@@ -215,9 +215,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Expires due leases as one change, up to the limit of one entry. The first lease gets the full
-     * budget of a revoke; each later one ends completely or waits for the next entry. A lease's
-     * keys stay while a transaction locks any of them.
+     * Expires due leases under one revision, as many as one log entry may. The first lease may lose
+     * as many keys as in a revoke. Each later one either ends completely or waits for the next
+     * entry. A lease's keys stay while a transaction locks any of them.
      */
     void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
         if (entryRules == ApplyRules.OF_VERSION_1) {
@@ -255,8 +255,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Whether a two-phase commit may lock this key; always true outside a dry run. It may not if
-     * the key's lease has ended, as overlapping transactions could then keep the key alive forever.
+     * Whether a two-phase commit may lock this key; checked only in the dry run for its vote. A key
+     * with an expired lease is refused: locks delay its removal, so overlapping transactions could
+     * keep it alive forever.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;
@@ -336,8 +337,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Finds the first remaining row of a deleted keyspace. This may take long if many rows were
-     * removed, so the caller does it before it applies entries.
+     * Scans to the first remaining row of a deleted keyspace, so that later scans can skip the
+     * tombstones before it. This may be slow, so the caller does it before applying entries.
      */
     void skipTombstones(int keyspace) {
         entryChanges.begin();

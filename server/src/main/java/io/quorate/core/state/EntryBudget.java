@@ -50,12 +50,12 @@ final class EntryBudget {
         keysMax = ofKeys;
     }
 
-    /** Counts replaced and deleted versions against a separate limit, unless they are returned. */
+    /** Gives overwritten and deleted values their own, higher limit, unless they are returned. */
     void countEndedApart() {
         endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;
     }
 
-    /** Begins without limits, for a two-phase commit whose dry run has passed them. */
+    /** Starts an entry without limits: a two-phase commit whose dry run already met them. */
     void beginUnlimited() {
         begin(ApplyRules.OF_VERSION_1);
         keysMax = Integer.MAX_VALUE;

@@ -263,7 +263,7 @@ public final class KeyValueMachine {
         return leases.all(owner);
     }
 
-    /** Whether current permissions deny a command, or this group's part of a transaction. */
+    /** Whether the current permissions deny a command, or a two-phase commit's prepare step. */
     public boolean denies(Command command) {
         Authorizer.Verdict verdict =
                 command instanceof Command.Prepare prepare
@@ -444,9 +444,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Expires this group's copy of the permissions, and skips transaction numbers. Needed when a
-     * group is down to one member: after recovery from a lost majority, that member may lack
-     * entries that other groups know of.
+     * Called when a group is down to one member, which after a forced recovery may lack entries
+     * that other groups know of. Marks the group's copy of the permissions as outdated, and skips
+     * transaction numbers that the lost entries may have used.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
@@ -454,9 +454,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the cluster version. If recovery from a lost majority lost this entry, the old version
-     * had no transactions across groups, and their numbers could not be skipped then. So they are
-     * skipped now.
+     * Raises the cluster version. If that enables cross-group transactions on a sole surviving
+     * member, this also skips transaction numbers: the lost members may already have raised the
+     * version and used some.
      */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =
@@ -517,9 +517,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the revision to the next power of two at or above the requested one, which keeps jumps
-     * few however often clients ask. Also ends the batch, because the next jump reads this one from
-     * the store.
+     * Raises the revision to the next power of two at or above the requested one, which keeps such
+     * jumps few. Also ends the apply batch, because the next jump reads the list of earlier jumps
+     * from the store.
      */
     private Outcome skipTo(long revision) {
         long last = pending.revision();
@@ -557,8 +557,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Applies a change exactly once. One that a lock blocks is not recorded, so the client can
-     * retry it with the same sequence number.
+     * Applies a client's write exactly once. If a transaction's lock blocks it, no outcome is
+     * cached, so the client can retry with the same sequence number.
      */
     private Outcome applyOnce(
             Command.Once once, long index, ApplyRules rules, Owner owner, Caller caller) {

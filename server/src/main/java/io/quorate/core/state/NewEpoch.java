@@ -9,11 +9,10 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * The start of a new history, after a restore, a site promotion or recovery from a lost majority
- * ({@code --sole-survivor}). The old history may have issued revisions, ids and numbers that this
- * state does not know, and clients may still present them. So the epoch grows, which ends sessions,
- * and all those counters jump ahead. {@link RestoreEpoch} and {@link PromotionEpoch} add the steps
- * specific to each case.
+ * The start of a new history after a restore, a site promotion or recovery from a lost majority
+ * ({@code --sole-survivor}). Clients may still hold revisions and ids that were issued by lost
+ * writes. So those counters jump ahead, and the epoch grows, which ends sessions. {@link
+ * RestoreEpoch} and {@link PromotionEpoch} add the steps specific to each case.
  *
  * @param number the number of the new epoch
  * @param jump how far revisions, and the ids of leases and clients, jump
@@ -21,12 +20,12 @@ import io.quorate.core.store.StoreBatch;
  */
 public record NewEpoch(long number, long jump, int keyspacesJump) {
 
-    /** The smallest revision jump of a restore: eleven days at 100,000 writes a second. */
+    /** The least that a restore adds to the revision: eleven days at 100,000 writes a second. */
     static final long RESTORE_JUMP_MIN = 100_000_000_000L;
 
     /**
-     * The smallest revision jump of a failover. It is small enough that a restore's jump exceeds
-     * those of several failovers together.
+     * The least that a failover adds to the revision. Several failovers together add less than one
+     * restore, so a restored cluster does not reuse their revisions.
      */
     static final long FAILOVER_JUMP_MIN = RESTORE_JUMP_MIN / 10;
 
@@ -36,9 +35,9 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final int FAILOVER_KEYSPACES_JUMP = RESTORE_KEYSPACES_JUMP / 10;
 
     /**
-     * How many different jump distances there are, so that two restores of one backup, or two
-     * promoted sites, are unlikely to collide. Even after a thousand restores, JSON can represent
-     * the numbers exactly.
+     * The revision jumps by one of this many distances, so that two restores of one backup, or two
+     * promoted sites, are unlikely to use the same revisions. It is small enough that revisions
+     * stay exact in JSON after a thousand restores.
      */
     public static final int DISTANCES = 100;
 
@@ -67,7 +66,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
                 members.epoch(), missed + FAILOVER_JUMP_MIN + spread, FAILOVER_KEYSPACES_JUMP);
     }
 
-    /** Stores the epoch and its skipped revisions, at which reads and watches are refused. */
+    /** Stores the new epoch, and the range of revisions that it skips and that cannot be read. */
     void write(long lastRevision, Store store, IncrementalDigest digest, StoreBatch batch) {
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(number));
         batch.put(

@@ -53,8 +53,8 @@ record PromotionEpoch(
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
         directory.update(it -> it.inNextEpoch(members, epoch));
-        // Replace lost rings only after a site promotion. After recovery from a lost majority, the
-        // operator must do that.
+        // Only a site promotion recreates quorum keyspaces that lost all replicas. After recovery
+        // from a lost majority, the operator must do that.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
             directory.update(it -> it.withoutLostRings(members));
     }

@@ -126,7 +126,9 @@ final class RestoreEpoch {
         new RowLayout.Applied(last, saved.revision() + next.jump()).write(batch);
     }
 
-    /** Restores the users in group 1. Other groups drop their copy, which may be newer. */
+    /**
+     * Keeps the users in group 1. Other groups drop their copy, which may have been saved later.
+     */
     private void restoreAccounts() {
         Optional<Bytes> row = store.meta(AccountTable.KEY);
         if (row.isEmpty()) return;

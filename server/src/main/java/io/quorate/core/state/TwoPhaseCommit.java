@@ -37,9 +37,9 @@ record TwoPhaseCommit(
     private static final Outcome NOTHING = new Outcome.Nothing();
 
     /**
-     * Begins a transaction across groups. Its first part (the coordinating group's operations) is
-     * authorized and not blocked by a lock. If that part fails, no other group learns of the
-     * transaction.
+     * Begins a cross-group transaction on its coordinator, which votes on its own operations first.
+     * If it votes no, no other group learns of the transaction. The caller has checked permissions
+     * and locks.
      */
     Outcome begin(
             Command.MultiTxn txn,
@@ -115,8 +115,8 @@ record TwoPhaseCommit(
             txns.finish(id, prepared.writers(), done.revision(), done.results());
         } else if (!txns.hasReleased(id)
                 && part.filter(PartState.Finished.class::isInstance).isEmpty()) {
-            // Recovery from a lost majority has lost this group's vote and prepared operations.
-            // Finish anyway, or the coordinator waits forever.
+            // A forced recovery from a lost majority has dropped this group's vote and prepared
+            // operations. Report them as finished anyway, or the coordinator waits forever.
             txns.finish(id, List.of(), PartState.Finished.LOST, List.of());
         }
     }

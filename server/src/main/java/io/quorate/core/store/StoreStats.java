@@ -60,7 +60,9 @@ public record StoreStats(
             long memtableBytes,
             long compactionPendingBytes) {
 
-        /** Adds two families. New files take the maximum, as write stalls are per database. */
+        /**
+         * Adds two families' statistics, but takes the larger {@code newFiles}: it predicts stalls.
+         */
         private Family plus(Family other) {
             return new Family(
                     name,

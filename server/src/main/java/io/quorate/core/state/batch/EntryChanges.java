@@ -186,9 +186,9 @@ public final class EntryChanges {
     }
 
     /**
-     * Stores a superseded version and, if one is due, a row in HISTORY (the sparse index of old
-     * versions) that points to it. If an entry changes a key several times, only the first change
-     * is indexed, as only it leads to all earlier versions.
+     * Stores an overwritten or deleted version. Some versions also get a row in HISTORY, the sparse
+     * index of old versions. A key gets at most one such row per log entry, for its first indexed
+     * change, from which all earlier versions can be reached.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

@@ -39,7 +39,7 @@ final class LiveRows {
         this.cost = cost;
     }
 
-    /** Starts a new entry. Forgets the skipped ranges, which are valid only within one entry. */
+    /** Starts a new log entry, and forgets which ranges the last entry's scans found empty. */
     void begin() {
         skippedInStore.clear();
         skippedInBatch.clear();
@@ -62,8 +62,7 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // The current entry can still change more rows, so ranges found empty among its changes are
-        // not remembered.
+        // A throwaway cache: the current entry may still write into a range that is empty now.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(
@@ -86,7 +85,7 @@ final class LiveRows {
         stored = Optional.empty();
     }
 
-    /** The layer that may have the lowest row. No two layers have the same row. */
+    /** The layer (store, batch or entry) whose next row may sort first. Ties are impossible. */
     private static Optional<ScanLayer> first(List<ScanLayer> layers) {
         Optional<ScanLayer> first = Optional.empty();
         for (ScanLayer layer : layers) {

@@ -60,7 +60,7 @@ final class ScanLayer {
         return lookahead.isPresent() ? lookahead.get().getKey() : from;
     }
 
-    /** Returns the next row if it was already found. Otherwise only searches for it. */
+    /** Returns the row that the last call found, if any. Otherwise searches, and returns empty. */
     Optional<Map.Entry<Bytes, VersionRow>> step() {
         var taken = lookahead;
         lookahead = Optional.empty();

@@ -62,7 +62,6 @@ public final class DigestScan implements AutoCloseable {
         return digest;
     }
 
-    /** How many bytes were read so far. */
     public long bytes() {
         return bytes;
     }

@@ -33,7 +33,7 @@ final class ChangeFeed {
         private final List<KeyEvent> events = new ArrayList<>();
         private long bytes;
 
-        /** The first change that did not fit this reader's page. */
+        /** The first change that did not fit this watch's page; its next page starts there. */
         private Optional<ChangeId> cut = Optional.empty();
 
         Share(int number, FeedReader reader) {
@@ -128,8 +128,8 @@ final class ChangeFeed {
 
     private void add(Share share, KeyEvent event) {
         share.bytes += event.bytes();
-        // One change may match every reader. Readers for whom it does not fit get it in the next
-        // page.
+        // One change may match so many watches that the total size limit is reached midway. The
+        // remaining watches get it in their next page.
         if (isPageFull() || (share.bytes > bytesMax && !share.events.isEmpty())) {
             share.cut = Optional.of(event.change());
             open.remove(share.reader.filter().span(), share.number);

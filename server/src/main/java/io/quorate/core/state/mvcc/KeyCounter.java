@@ -71,7 +71,7 @@ record KeyCounter(
         return keys;
     }
 
-    /** The segments at the view's revision, without those that have grown too large. */
+    /** Updates the cached subrange counts to the view's revision, and drops oversized ones. */
     private NavigableMap<Bytes, Segment> updated(Segments known) {
         NavigableMap<Bytes, Segment> segments = new TreeMap<>(known.byStart());
         ObjIntConsumer<Bytes> grow =

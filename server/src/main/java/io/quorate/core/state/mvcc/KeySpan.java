@@ -63,8 +63,8 @@ public record KeySpan(Bytes from, Bytes to) {
     }
 
     /**
-     * Whether the span holds a single key. No row is a prefix of another, so no other row lies
-     * between the bounds of such a span.
+     * Whether the span holds a single key: its end is its start plus a zero byte. No encoded key is
+     * a prefix of another, so no other key lies between them.
      */
     public boolean isOneKey() {
         return to.size() == from.size() + 1 && to.at(from.size()) == 0 && to.startsWith(from);

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  */
 public final class VersionChain {
 
-    /** The number of versions between two entry points into the chain. */
+    /** Every 16th version of a key is indexed, which bounds the search for an old version. */
     static final int STRIDE = 16;
 
     private VersionChain() {}
@@ -100,8 +100,8 @@ public final class VersionChain {
     }
 
     /**
-     * Finds the version that a change made, if the same entry superseded it. No index covers that
-     * case, so this scans the entry's later changes.
+     * Finds the version that a change wrote, if the same log entry then overwrote or deleted it. No
+     * index covers that case, so this scans the entry's later changes.
      */
     private static Optional<Version> supersededInSameEntry(
             StoreView view, Bytes row, ChangeId change) {
@@ -117,7 +117,7 @@ public final class VersionChain {
         return Optional.empty();
     }
 
-    /** The first change of a key after a revision that the index of old versions has. */
+    /** The first change of a key after a revision, among those in the sparse version index. */
     static Optional<ChangeId> nextIndexedChange(StoreView view, Bytes row, long revision) {
         Bytes from = RowLayout.historyKeyOf(row, revision + 1);
         Bytes to = RowLayout.historyKeyOf(row, Long.MAX_VALUE);

@@ -36,7 +36,7 @@ public final class BatchCost {
         bytes += removed * TOMBSTONE_BYTES;
     }
 
-    /** The cost of one row of this size, expressed as a number of skipped tombstones. */
+    /** How many tombstones can be skipped for the cost of reading one row of this size. */
     public static long asTombstones(int size) {
         return ((long) ROW_BYTES + size) / TOMBSTONE_BYTES;
     }

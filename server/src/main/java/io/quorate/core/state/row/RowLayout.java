@@ -120,7 +120,7 @@ public final class RowLayout {
         return store.meta(key).map(row -> BigEndian.getLong(row, 0)).orElse(0L);
     }
 
-    /** The first key of the META rows that begin with a letter. The next letter ends them. */
+    /** The lowest metadata key that starts with a letter; the next letter's is the upper bound. */
     public static Bytes prefix(int letter) {
         return Bytes.wrap(new byte[] {(byte) letter});
     }

@@ -193,8 +193,8 @@ final class RowRingBuffer {
     }
 
     /**
-     * Hashes a key for an owner. The mixing is invertible, so one key never has the same hash for
-     * two owners, and rows need not store their owner.
+     * Hashes a key together with the id of the cache that owns it. The same key always hashes
+     * differently for two caches, so rows need not store that id.
      */
     private static int hash(int owner, Bytes key) {
         int h = (key.hashCode() + owner * 0x85EBCA6B) * 0x9E3779B9;

@@ -26,7 +26,7 @@ public final class StoredRowIterator<R> implements Iterator<Map.Entry<Bytes, R>>
     private final Function<Bytes, R> read;
     private Optional<StoreCursor> cursor = Optional.empty();
 
-    /** Where the cursor last started, and where it ends. */
+    /** The bounds of the key range in which the cursor searches for its next row. */
     private Bytes from = Bytes.EMPTY;
 
     private Bytes to = Bytes.EMPTY;
@@ -69,7 +69,7 @@ public final class StoredRowIterator<R> implements Iterator<Map.Entry<Bytes, R>>
         return true;
     }
 
-    /** Checks how many tombstones the cursor had to skip. */
+    /** If the cursor skipped many tombstones, charges for them and caches the range as empty. */
     private void recordTombstones(StoreCursor moved) {
         long removed = moved.skipped() - skipped;
         skipped += removed;

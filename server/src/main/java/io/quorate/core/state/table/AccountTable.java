@@ -24,16 +24,16 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /** The cost of checking one grant, in equivalent bytes of rows. */
+    /** What checking one grant adds to an apply batch's work, which is measured in bytes. */
     private static final int GRANT_COST_BYTES = 2;
 
-    /** The cost of indexing one grant, in equivalent bytes of rows. */
+    /** What indexing one grant adds to an apply batch's work, which is measured in bytes. */
     private static final int INDEX_COST_BYTES = 64;
 
     private final KeyspaceTable keyspaces;
     private final BatchCost cost;
 
-    /** The last result of {@link #privileges}, kept because it caches an index of grants. */
+    /** The privileges of the last caller, kept because indexing their grants is expensive. */
     private Optional<Privileges> lastUser = Optional.empty();
 
     public AccountTable(
@@ -68,7 +68,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
         if (now().version() > 0) replace(now().withoutVersion());
     }
 
-    /** Skips user ids after a promotion, which may have lost users whose ids must not be reused. */
+    /** After a failover, skips the ids that lost users may have had, and invalidates all tokens. */
     public void beginEpoch() {
         if (now().version() > 0) replace(now().restored());
     }

@@ -42,8 +42,8 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     private static final int EXPIRED_OUTCOMES_MAX = 4_096;
 
     /**
-     * From cluster version 2 on, an entry stops expiring clients after this many bytes of outcomes.
-     * It must read each outcome to update the digest.
+     * From cluster version 2 on, one log entry stops expiring clients once it has removed this many
+     * bytes of their cached outcomes. Each must be read from the store to update the state hash.
      */
     private static final int EXPIRED_BYTES_MAX = 4 << 20;
 
@@ -55,7 +55,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     private final BatchCost cost;
     private final long firstId;
 
-    /** The bytes of cached outcomes removed since the current round of client expiry began. */
+    /** The bytes of cached outcomes removed since {@link #expire} last began. */
     private long removedBytes;
 
     public ClientTable(Store store, IncrementalDigest digest, BatchCost cost) {
@@ -151,8 +151,8 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     /**
-     * Responds to a duplicate. Also checks the user, because a client registered before
-     * authentication is shared by all users, and a fingerprint can be forged.
+     * Answers a retried write from its cached outcome. The user must match too: a client registered
+     * while authentication was off is shared by all users, and a write's hash can be forged.
      */
     private static Optional<Outcome> cachedResponse(
             Command.Once once, CachedOutcome cachedOutcome, Owner owner) {
@@ -191,11 +191,11 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     /**
-     * Removes the outcomes below a sequence number. No outcome is above the client's last number,
-     * and {@link #deduplicate} keeps that number close to the lowest one. So the work depends on
-     * the number of outcomes, and not on how far the client's numbers jump.
+     * Removes a client's cached outcomes below a sequence number. The loop stops at the client's
+     * last write, which {@link #deduplicate} keeps close to its oldest cached one. So a huge {@code
+     * below} costs no extra work.
      *
-     * @return the greatest number of outcomes that this can have removed
+     * @return an upper bound on the number of removed outcomes
      */
     private int removeOutcomes(long id, RegisteredClient client, long below) {
         long end = Math.min(below, client.last() + 1);
@@ -264,7 +264,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     public void write(StoreBatch batch) {
         super.write(batch);
         for (var outcome : outcomes.entrySet()) {
-            // If the row replaces another, removeOutcome has subtracted that from the digest.
+            // Only add the new row to the digest: removeOutcome has subtracted any old one.
             digest.replaced(outcome.getKey(), Optional.empty(), outcome.getValue());
             batch.set(ColumnFamily.META, outcome.getKey(), outcome.getValue());
         }

@@ -21,7 +21,7 @@ public final class InitialState {
     /** The size of each group's own range of lease and client ids, which keeps ids distinct. */
     private static final long IDS_PER_GROUP = 1L << 38;
 
-    /** The number of id ranges. They stay below 2^52, since JSON numbers are exact only to 2^53. */
+    /** How many id ranges the groups share. Ids stay below 2^52, so they are exact in JSON. */
     private static final int RANGES = 16_000;
 
     private InitialState() {}

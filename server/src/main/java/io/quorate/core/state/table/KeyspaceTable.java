@@ -53,7 +53,7 @@ public final class KeyspaceTable implements StateTable {
     private final Map<String, Integer> names = new TreeMap<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
-    /** True outside group 1, where deleting a keyspace drops the whole group, not each row. */
+    /** Whether a deleted keyspace's rows stay. True outside group 1: the whole group is dropped. */
     private final boolean keepsDeleted;
 
     private int last = Keyspaces.DEFAULT;

@@ -8,12 +8,12 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.Varints;
 
 /**
- * How the last promotion of a standby site affects older leases and clients. There may be many, so
- * the promotion records this instead of rewriting their rows.
+ * How the last failover to a standby site affects older leases and clients. One record replaces a
+ * rewrite of all their rows.
  *
- * @param idsSkipped how many ids of leases and clients all promotions have skipped
- * @param firstId clients below this id are refused, since they may have responses to lost writes
- * @param time the log time at which every lease was renewed
+ * @param idsSkipped how many ids of leases and clients all failovers have skipped
+ * @param firstId clients with lower ids are refused: their acknowledged writes may be lost
+ * @param time the log time at which every lease counts as renewed
  */
 public record LastPromotion(long idsSkipped, long firstId, long time) {
 

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 final class LeaseExpiryQueue {
 
     /**
-     * Leases that clients hold. They are expired before other kinds, because another client may be
+     * Leases that clients were granted. They expire before key TTLs, because another client may be
      * waiting for a lock that depends on one.
      */
     private final DeadlineQueue held = new DeadlineQueue();
@@ -32,7 +32,7 @@ final class LeaseExpiryQueue {
         this.promotedNanos = promotedNanos;
     }
 
-    /** When a lease expires. A site promotion renews leases, as it may have lost renewals. */
+    /** When a lease expires. A site failover counts as a renewal, as it may lose real ones. */
     long deadline(long id, LeaseRecord lease) {
         boolean isRenewed = promotedNanos > 0 && id < LeaseTable.TTL_LEASE_ID_MIN && lease.isLive();
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
@@ -58,7 +58,7 @@ final class LeaseExpiryQueue {
                 .map(DeadlineQueue.Due::id);
     }
 
-    /** The due lease to end next: held leases first, then ended ones with keys, then key TTLs. */
+    /** The next due lease: clients' leases first, then partly removed ones, then key TTLs. */
     Optional<Long> mostUrgent(long now) {
         for (DeadlineQueue kind : inOrder) {
             Optional<DeadlineQueue.Due> first = kind.first(now);

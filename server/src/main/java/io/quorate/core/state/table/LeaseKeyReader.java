@@ -47,9 +47,8 @@ public final class LeaseKeyReader implements AutoCloseable {
     }
 
     /**
-     * The attachment row of a single-key lease; empty only if the state is corrupt, which a repair
-     * will fix. The cursor does not advance past it, to avoid skipping the tombstones of ended
-     * leases.
+     * Finds the row that attaches a single-key lease to its key; empty only if the state is
+     * corrupt. The cursor stays on that row, because advancing could mean skipping many tombstones.
      */
     Optional<Bytes> singleKey(long lease) {
         Bytes from = LeaseRows.attachedBegin(lease);

@@ -29,7 +29,7 @@ record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringT
         return new LeaseRecord(ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user);
     }
 
-    /** Adds without overflow, which the longest TTL would cause after seven years of log time. */
+    /** Adds a TTL to the time, saturating. The longest TTL would overflow after seven years. */
     private static long deadline(long now, long ttlNanos) {
         return now + Math.min(ttlNanos, Long.MAX_VALUE - now);
     }

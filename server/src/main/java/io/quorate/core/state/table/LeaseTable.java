@@ -48,7 +48,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
      */
     private static final long LOCKED_RETRY_NANOS = 250_000_000;
 
-    /** The ids of per-key leases reserved for each log entry: more than it can have puts. */
+    /** How many ids each log entry has for the leases of its TTL puts; more than it can need. */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
     private final LeaseExpiryQueue deadlines;

@@ -30,7 +30,6 @@ public final class RevisionJumps {
         this.jumps = jumps;
     }
 
-    /** Loads the jumps from a store. */
     public static RevisionJumps of(Store store) {
         Bytes row = store.meta(KEY).orElse(Bytes.EMPTY);
         return new RevisionJumps(RowLayout.longMap(row));
@@ -53,9 +52,9 @@ public final class RevisionJumps {
     }
 
     /**
-     * The revision at which a watch continues, given that it has seen everything before {@code
-     * revision}. A watch that has seen the last revision before a jump (a range of skipped
-     * revisions) has missed nothing.
+     * The revision at which a watch resumes if it has seen everything before {@code revision}. That
+     * is {@code revision} itself, unless it lies inside a skipped range, past that range's first
+     * revision. Then it is the first revision after the range.
      */
     public long watchableFrom(long revision) {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);

@@ -13,9 +13,9 @@ public final class UserCounts {
     private int total;
 
     /**
-     * Whether a user may add rows. Up to {@code limit} rows in total, anybody may. Beyond that,
-     * rows come from an extra {@code reserve}, and the user must end up owning no more rows than
-     * remain free in it. So no user takes more than half of what is left.
+     * Whether a user may add rows. Any user may while the table stays within {@code limit}. Beyond
+     * that there are {@code reserve} more rows, for users who would then own no more rows than
+     * remain free. So no user takes more than half of what is left.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

@@ -100,7 +100,7 @@ final class StagedRows implements StateTable {
         return digests.isEmpty();
     }
 
-    /** Counts the batches that have changed a row. */
+    /** The number of batches that have changed one of these rows. */
     long version() {
         return version;
     }

@@ -190,9 +190,9 @@ public final class TxnTable {
     }
 
     /**
-     * Handles a site promotion, which has cut each group's log at a different point. Undecided
-     * transactions are aborted, and committed ones continue. The checksums of shared transactions
-     * restart without these open ones, so that a partly applied transaction does not make later
+     * Handles a failover to a standby site, which cuts each group's log at a different point.
+     * Undecided transactions are aborted, and committed ones continue. The {@link #checksums} are
+     * reset and ignore transactions still open, so that a partly applied one does not make later
      * backups look inconsistent.
      */
     public void beginEpoch() {
@@ -213,7 +213,9 @@ public final class TxnTable {
         skipNumbers();
     }
 
-    /** What a finished transaction adds to the {@link #checksums}. */
+    /**
+     * The hash of a transaction's id, which is added to the {@link #checksums} when it finishes.
+     */
     public long hash(TxnId id) {
         return digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
     }
@@ -290,7 +292,7 @@ public final class TxnTable {
     }
 
     /**
-     * The groups that disagree with another group on which shared transactions were applied.
+     * Finds the groups that disagree with another group on which shared transactions were applied.
      *
      * @param checksums the {@link #checksums} of each group
      * @param hasEnded whether a group that is missing from {@code checksums} was deleted
@@ -325,7 +327,7 @@ public final class TxnTable {
         }
     }
 
-    /** Removes this group's share of a transaction, with its locks if it has any. */
+    /** Removes this group's part of a cross-group transaction, and releases its locks. */
     public void drop(TxnId id) {
         rows.delete(TxnRows.key(TxnRows.PART, id));
         PartState part = parts.get(id);
