@@ -1,12 +1,13 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertDenied;
-import static io.quorate.boot.UserCluster.assertUnauthenticated;
-import static io.quorate.boot.UserCluster.detail;
-import static io.quorate.boot.UserCluster.put;
-import static io.quorate.boot.UserCluster.reason;
-import static io.quorate.boot.UserCluster.refusal;
-import static io.quorate.boot.UserCluster.with;
+import static io.quorate.boot.GrpcCalls.assertDenied;
+import static io.quorate.boot.GrpcCalls.assertUnauthenticated;
+import static io.quorate.boot.GrpcCalls.detail;
+import static io.quorate.boot.GrpcCalls.emptyRequest;
+import static io.quorate.boot.GrpcCalls.put;
+import static io.quorate.boot.GrpcCalls.reason;
+import static io.quorate.boot.GrpcCalls.refusal;
+import static io.quorate.boot.GrpcCalls.with;
 import static io.quorate.v1.Right.RIGHT_BACKUP;
 import static io.quorate.v1.Right.RIGHT_LEASE;
 import static io.quorate.v1.Right.RIGHT_LOCK;
@@ -27,7 +28,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
-import io.grpc.stub.ClientCalls;
 import io.quorate.api.MethodSpec;
 import io.quorate.api.MethodSpecs;
 import io.quorate.boot.UserCluster.Account;
@@ -239,7 +239,7 @@ final class AccessPoliciesTest {
         if (!ACCOUNTS.containsKey(rights))
             ACCOUNTS.put(
                     rights,
-                    cluster.add(rights.stream().map(UserCluster::right).toArray(RoleGrant[]::new)));
+                    cluster.add(rights.stream().map(GrpcCalls::right).toArray(RoleGrant[]::new)));
         return ACCOUNTS.get(rights);
     }
 
@@ -251,12 +251,8 @@ final class AccessPoliciesTest {
     /** Waits for the first response. The failure of a pipeline's operation counts as the call's. */
     private static Message call(Channel channel, MethodDescriptor<Message, Message> method)
             throws Exception {
-        var asStream =
-                method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-        var call = ClientCalls.blockingBidiStreamingCall(channel, asStream, CallOptions.DEFAULT);
+        var call = GrpcCalls.send(channel, method, request(method), CallOptions.DEFAULT);
         try {
-            call.write(request(method));
-            call.halfClose();
             Message response = call.read();
             if (response instanceof PipelineResponse batch && batch.getResults(0).hasFailure()) {
                 ErrorDetail detail = batch.getResults(0).getFailure().getDetail();
@@ -275,9 +271,7 @@ final class AccessPoliciesTest {
 
     /** An empty request, unless that would demand nothing or move the leader. */
     private static Message request(MethodDescriptor<Message, Message> method) {
-        Message empty =
-                ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller())
-                        .getMessagePrototype();
+        Message empty = emptyRequest(method);
         var putting =
                 Txn.newBuilder()
                         .addSuccess(TxnOperation.newBuilder().setPut(TxnPut.getDefaultInstance()));

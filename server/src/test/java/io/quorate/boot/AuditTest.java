@@ -1,13 +1,13 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertDenied;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.onKey;
-import static io.quorate.boot.UserCluster.put;
-import static io.quorate.boot.UserCluster.refusal;
-import static io.quorate.boot.UserCluster.right;
-import static io.quorate.boot.UserCluster.signIn;
+import static io.quorate.boot.GrpcCalls.assertDenied;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.onKey;
+import static io.quorate.boot.GrpcCalls.put;
+import static io.quorate.boot.GrpcCalls.refusal;
+import static io.quorate.boot.GrpcCalls.right;
+import static io.quorate.boot.GrpcCalls.signIn;
 import static io.quorate.v1.Right.RIGHT_OBSERVE;
 import static io.quorate.v1.Right.RIGHT_READ;
 import static io.quorate.v1.Right.RIGHT_WRITE;
@@ -148,7 +148,7 @@ final class AuditTest {
                     () ->
                             StandbyGrpc.newBlockingV2Stub(
                                             node.as(
-                                                    UserCluster.signIn(
+                                                    GrpcCalls.signIn(
                                                             node.anonymous(),
                                                             "root",
                                                             NodeWithUsers.ROOT_PASSWORD)))
@@ -196,7 +196,7 @@ final class AuditTest {
             awaitLine(file, byApp + "'call':'/metrics','outcome':'PERMISSION_DENIED'");
 
             WatchGrpc.newBlockingV2Stub(node.as(app))
-                    .watch(WatchRequest.newBuilder().setKey(UserCluster.bytes("w")).build())
+                    .watch(WatchRequest.newBuilder().setKey(GrpcCalls.bytes("w")).build())
                     .read();
             String watch = byApp + "'call':'Watch.Watch','keyspace':'default','key':'w','outcome':";
             awaitLine(file, watch + "'OK'");

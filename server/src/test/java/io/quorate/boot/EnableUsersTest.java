@@ -1,9 +1,9 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.begin;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.put;
+import static io.quorate.boot.GrpcCalls.begin;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.put;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,8 +1,9 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.bytes;
-import static io.quorate.boot.UserCluster.onKey;
-import static io.quorate.boot.UserCluster.right;
+import static io.quorate.boot.GrpcCalls.bytes;
+import static io.quorate.boot.GrpcCalls.emptyRequest;
+import static io.quorate.boot.GrpcCalls.onKey;
+import static io.quorate.boot.GrpcCalls.right;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,7 +17,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusException;
-import io.grpc.stub.ClientCalls;
 import io.quorate.boot.UserCluster.Account;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
@@ -63,7 +63,7 @@ final class EtcdRightsTest {
     }
 
     private static Channel as(Account account) {
-        return UserCluster.with(cluster.anonymous(follower), "token", account.key());
+        return GrpcCalls.with(cluster.anonymous(follower), "token", account.key());
     }
 
     /** Sets each plain field, so that the request is valid. */
@@ -81,26 +81,17 @@ final class EtcdRightsTest {
         return message.build();
     }
 
-    private static <Q, A> String refusal(Channel channel, MethodDescriptor<Q, A> method)
+    private static String refusal(Channel channel, MethodDescriptor<?, ?> method)
             throws InterruptedException {
-        var prototype = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
-        Message request = filled(((Message) prototype.getMessagePrototype()).newBuilderForType());
+        Message request = filled(emptyRequest(method).toBuilder());
         if (request instanceof Etcd.TxnRequest txn)
             request =
                     txn.toBuilder()
                             .addCompare(Etcd.Compare.newBuilder().setKey(bytes("k")))
                             .build();
-        var asStream =
-                method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-        var call =
-                ClientCalls.blockingBidiStreamingCall(
-                        channel,
-                        asStream,
-                        CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
+        var options = CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1));
         try {
-            call.write(prototype.getMessageClass().cast(request));
-            call.halfClose();
-            return "served: " + call.read();
+            return "served: " + GrpcCalls.send(channel, method, request, options).read();
         } catch (StatusException refused) {
             return refused.getMessage();
         }
@@ -152,7 +143,7 @@ final class EtcdRightsTest {
         assertEquals(
                 "UNAUTHENTICATED: etcdserver: invalid auth token",
                 refusal(
-                        UserCluster.with(cluster.anonymous(follower), "token", "wrong"),
+                        GrpcCalls.with(cluster.anonymous(follower), "token", "wrong"),
                         KVGrpc.getRangeMethod()));
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.onKey;
-import static io.quorate.boot.UserCluster.right;
+import static io.quorate.boot.GrpcCalls.onKey;
+import static io.quorate.boot.GrpcCalls.right;
 import static io.quorate.v1.Right.RIGHT_OBSERVE;
 import static io.quorate.v1.Right.RIGHT_READ;
 import static io.quorate.v1.Right.RIGHT_WRITE;
@@ -160,10 +160,10 @@ final class HttpUsersTest {
         try (var own = new NodeWithUsers(directory)) {
             assertEquals(0, own.metric("anonymous_calls_total"));
             assertEquals(200, own.get("/metrics", "").status());
-            UserCluster.done(
+            GrpcCalls.done(
                     () ->
                             KvGrpc.newBlockingV2Stub(own.anonymous())
-                                    .put(UserCluster.put("", "k").build()));
+                                    .put(GrpcCalls.put("", "k").build()));
             assertEquals(2, own.metric("anonymous_calls_total"));
             own.revokeRole("anonymous", "unrestricted");
             assertEquals(401, own.get("/metrics", "").status());

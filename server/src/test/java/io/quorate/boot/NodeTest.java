@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.done;
+import static io.quorate.boot.GrpcCalls.done;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

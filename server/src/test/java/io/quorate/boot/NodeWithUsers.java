@@ -1,32 +1,22 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.done;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.tls.Await;
-import io.quorate.v1.AddUserRequest;
-import io.quorate.v1.ApiKeyRequest;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.EnableAuthRequest;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.RoleGrant;
-import io.quorate.v1.RoleGrantRequest;
-import io.quorate.v1.RoleRequest;
-import io.quorate.v1.RolesGrpc;
-import io.quorate.v1.UserRoleRequest;
 import io.quorate.v1.UsersGrpc;
 import io.quorate.wire.Address;
-import io.quorate.wire.AuthorizationHeader;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.List;
 
 /** One whole node in plain text on loopback, with users on. Anonymous has its first role. */
 final class NodeWithUsers implements AutoCloseable {
@@ -47,10 +37,10 @@ final class NodeWithUsers implements AutoCloseable {
         Await.until(
                 "users are on",
                 () ->
-                        UserCluster.reason(() -> AuthGrpc.newBlockingV2Stub(shared).enable(enable))
+                        GrpcCalls.reason(() -> AuthGrpc.newBlockingV2Stub(shared).enable(enable))
                                 == ErrorReason.ERROR_REASON_UNSPECIFIED);
-        rootKey = UserCluster.signIn(shared, "root", ROOT_PASSWORD);
-        rootKey = createKey("root");
+        rootKey = GrpcCalls.signIn(shared, "root", ROOT_PASSWORD);
+        rootKey = admin().createKey("root");
         Await.until("the HTTP port knows", () -> metric("auth_enabled") == 1);
     }
 
@@ -83,54 +73,28 @@ final class NodeWithUsers implements AutoCloseable {
     }
 
     Channel as(String secret) {
-        return as(shared, secret);
-    }
-
-    static Channel as(Channel connection, String secret) {
-        return UserCluster.with(connection, "authorization", AuthorizationHeader.text(secret));
+        return GrpcCalls.withSecret(shared, secret);
     }
 
     String rootKey() {
         return rootKey;
     }
 
+    private UserAdmin admin() {
+        return new UserAdmin(as(rootKey));
+    }
+
     UsersGrpc.UsersBlockingV2Stub users() {
-        return UsersGrpc.newBlockingV2Stub(as(rootKey));
+        return admin().users();
     }
 
     /** Adds a user with a role of its own name, and returns its API key. */
     String add(String name, RoleGrant... grants) throws Exception {
-        var roles = RolesGrpc.newBlockingV2Stub(as(rootKey));
-        done(() -> roles.add(RoleRequest.newBuilder().setName(name).build()));
-        done(
-                () ->
-                        roles.grant(
-                                RoleGrantRequest.newBuilder()
-                                        .setName(name)
-                                        .addAllGrants(List.of(grants))
-                                        .build()));
-        done(() -> users().add(AddUserRequest.newBuilder().setName(name).addRoles(name).build()));
-        return createKey(name);
-    }
-
-    private String createKey(String name) throws Exception {
-        return done(() ->
-                        users().createKey(
-                                        ApiKeyRequest.newBuilder()
-                                                .setName(name)
-                                                .setKeyName("key")
-                                                .build()))
-                .getApiKey();
+        return admin().add(name, grants);
     }
 
     void revokeRole(String user, String role) throws Exception {
-        done(
-                () ->
-                        users().revokeRole(
-                                        UserRoleRequest.newBuilder()
-                                                .setName(user)
-                                                .setRole(role)
-                                                .build()));
+        admin().revokeRole(user, role);
     }
 
     /** Sends a request as the console's page does. An empty secret is none. */
@@ -162,14 +126,7 @@ final class NodeWithUsers implements AutoCloseable {
     }
 
     double metric(String series) throws IOException {
-        String prefix = "quorate_" + series + " ";
-        return get("/metrics", rootKey)
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(prefix))
-                .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
-                .findFirst()
-                .orElseThrow();
+        return TestNodes.valueOf(series, get("/metrics", rootKey).body()).orElseThrow();
     }
 
     double refusals(String reason) throws IOException {

@@ -1,14 +1,14 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertDenied;
-import static io.quorate.boot.UserCluster.assertRefused;
-import static io.quorate.boot.UserCluster.assertUnauthenticated;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.onKey;
-import static io.quorate.boot.UserCluster.put;
-import static io.quorate.boot.UserCluster.reason;
-import static io.quorate.boot.UserCluster.right;
+import static io.quorate.boot.GrpcCalls.assertDenied;
+import static io.quorate.boot.GrpcCalls.assertRefused;
+import static io.quorate.boot.GrpcCalls.assertUnauthenticated;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.onKey;
+import static io.quorate.boot.GrpcCalls.put;
+import static io.quorate.boot.GrpcCalls.reason;
+import static io.quorate.boot.GrpcCalls.right;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -62,7 +62,7 @@ final class OpenClusterTest {
             nodes.awaitReady(1);
             Channel member = nodes.plain(nodes.clientPort(1));
             var anonymous = KvGrpc.newBlockingV2Stub(member);
-            List<UserCluster.Call<?>> calls =
+            List<GrpcCalls.Call<?>> calls =
                     List.of(
                             () -> anonymous.get(get("", "k").build()),
                             () -> anonymous.put(put("", "k").build()),
@@ -85,7 +85,8 @@ final class OpenClusterTest {
                             reason(() -> AuthGrpc.newBlockingV2Stub(member).enable(enable))
                                     == ErrorReason.ERROR_REASON_UNSPECIFIED);
             for (var call : calls) assertUnauthenticated(call);
-            Channel asRoot = NodeWithUsers.as(member, UserCluster.signIn(member, "root", "secret"));
+            Channel asRoot =
+                    GrpcCalls.withSecret(member, GrpcCalls.signIn(member, "root", "secret"));
             var root = KvGrpc.newBlockingV2Stub(asRoot);
             assertEquals(1, done(() -> root.get(get("", "k").build())).getKv().getVersion());
 

@@ -1,16 +1,16 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertDenied;
-import static io.quorate.boot.UserCluster.assertUnauthenticated;
-import static io.quorate.boot.UserCluster.bytes;
-import static io.quorate.boot.UserCluster.detail;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.in;
-import static io.quorate.boot.UserCluster.onKey;
-import static io.quorate.boot.UserCluster.put;
-import static io.quorate.boot.UserCluster.reason;
-import static io.quorate.boot.UserCluster.refusal;
+import static io.quorate.boot.GrpcCalls.assertDenied;
+import static io.quorate.boot.GrpcCalls.assertUnauthenticated;
+import static io.quorate.boot.GrpcCalls.bytes;
+import static io.quorate.boot.GrpcCalls.detail;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.in;
+import static io.quorate.boot.GrpcCalls.onKey;
+import static io.quorate.boot.GrpcCalls.put;
+import static io.quorate.boot.GrpcCalls.reason;
+import static io.quorate.boot.GrpcCalls.refusal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,8 +22,8 @@ import io.grpc.reflection.v1alpha.ServerReflectionGrpc;
 import io.grpc.reflection.v1alpha.ServerReflectionRequest;
 import io.grpc.reflection.v1alpha.ServiceResponse;
 import io.quorate.adapter.tls.Await;
+import io.quorate.boot.GrpcCalls.Call;
 import io.quorate.boot.UserCluster.Account;
-import io.quorate.boot.UserCluster.Call;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
@@ -122,7 +122,7 @@ final class PlainClientTest {
     @Test
     void aClientThatNamesTheClusterIsToldOfARingUnlessItAsksForAuto() throws Exception {
         long id = done(() -> kv(1).put(put("side", "id").build())).getHeader().getClusterId();
-        var named = UserCluster.with(cluster.root(2), "quorate-cluster", "%016x".formatted(id));
+        var named = GrpcCalls.with(cluster.root(2), "quorate-cluster", "%016x".formatted(id));
         var describe = DescribeKeyspaceRequest.newBuilder().setName("carts").build();
         var write = put("carts", "named").build();
 
@@ -131,7 +131,7 @@ final class PlainClientTest {
         assertEquals(
                 ErrorReason.UNSUPPORTED,
                 reason(() -> KeyspacesGrpc.newBlockingV2Stub(named).describe(describe)));
-        var auto = KvGrpc.newBlockingV2Stub(UserCluster.with(named, "quorate-group", "auto"));
+        var auto = KvGrpc.newBlockingV2Stub(GrpcCalls.with(named, "quorate-group", "auto"));
         assertEquals(3, done(() -> auto.put(write)).getHeader().getGroup());
 
         // A watch that was routed before its client knew the cluster's id can be resumed.
@@ -163,7 +163,7 @@ final class PlainClientTest {
     void aKeyspaceIsFoundAtOnceAndEndsAtAnyMember() throws Exception {
         for (int node : UserCluster.ALL) {
             String name = "new-" + node;
-            var creation = UserCluster.keyspace(name);
+            var creation = GrpcCalls.keyspace(name);
             int other = node % 3 + 1;
             if (node == 1)
                 done(
@@ -219,7 +219,7 @@ final class PlainClientTest {
                         .build();
         var redirected =
                 KvGrpc.newBlockingV2Stub(
-                        UserCluster.with(cluster.root(1), "quorate-redirect", "yes"));
+                        GrpcCalls.with(cluster.root(1), "quorate-redirect", "yes"));
         for (Call<?> call :
                 List.<Call<?>>of(
                         () -> kv(1).put(inSession),

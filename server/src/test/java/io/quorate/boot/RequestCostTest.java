@@ -1,5 +1,7 @@
 package io.quorate.boot;
 
+import static io.quorate.boot.GrpcCalls.emptyRequest;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,9 +12,7 @@ import com.google.protobuf.TextFormat;
 
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.StatusException;
-import io.grpc.stub.ClientCalls;
 import io.quorate.api.MethodSpecs;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.AccountsResponse;
@@ -206,7 +206,7 @@ final class RequestCostTest {
                         .sorted(Comparator.comparing(MethodDescriptor::getFullMethodName))
                         .toList()) {
             String name = method.getFullMethodName();
-            Message request = filled(builder(method), 1 << 20);
+            Message request = filled(emptyRequest(method).toBuilder(), 1 << 20);
             measure(
                     name,
                     PASS_MAX,
@@ -268,7 +268,7 @@ final class RequestCostTest {
     /** It must succeed. */
     private List<Message> call(String name, String request) throws Exception {
         MethodDescriptor<?, ?> method = method(name.contains(".") ? name : "quorate.v1." + name);
-        Message.Builder builder = builder(method);
+        Message.Builder builder = emptyRequest(method).toBuilder();
         TextFormat.merge(request, builder);
         List<Message> responses = send(method, builder.build(), Duration.ofMinutes(2));
         for (Message response : responses) {
@@ -288,27 +288,17 @@ final class RequestCostTest {
         return (MethodDescriptor<?, ?>) getter.invoke(null);
     }
 
-    private static Message.Builder builder(MethodDescriptor<?, ?> method) {
-        var marshaller = (PrototypeMarshaller<?>) method.getRequestMarshaller();
-        return ((Message) marshaller.getMessagePrototype()).newBuilderForType();
-    }
-
     /** A watch is read until it has passed the first writes. */
-    private <Q, A> List<Message> send(
-            MethodDescriptor<Q, A> method, Message request, Duration timeout)
+    private List<Message> send(MethodDescriptor<?, ?> method, Message request, Duration timeout)
             throws StatusException, InterruptedException {
-        var asStream =
-                method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+
         var options =
                 CallOptions.DEFAULT
                         .withDeadlineAfter(timeout)
                         .withMaxInboundMessageSize(Integer.MAX_VALUE);
-        var call = ClientCalls.blockingBidiStreamingCall(node.as(secret), asStream, options);
-        var marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
-        call.write(marshaller.getMessageClass().cast(request));
-        call.halfClose();
+        var call = GrpcCalls.send(node.as(secret), method, request, options);
         List<Message> responses = new ArrayList<>();
-        for (A response = call.read(); response != null; response = call.read()) {
+        for (Object response = call.read(); response != null; response = call.read()) {
             responses.add((Message) response);
             if (response instanceof WatchResponse watched && watched.getThrough() >= KEYS / 100)
                 break;

@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.begin;
+import static io.quorate.boot.GrpcCalls.begin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -80,7 +80,7 @@ final class RequestParsingTest {
         for (Channel stranger :
                 List.of(node.anonymous(), node.as("qk_wrong"), node.as("no token"))) {
             for (Channel channel :
-                    List.of(stranger, UserCluster.with(stranger, GroupHeader.KEY.name(), "1"))) {
+                    List.of(stranger, GrpcCalls.with(stranger, GroupHeader.KEY.name(), "1"))) {
                 assertEquals(
                         Status.Code.UNAUTHENTICATED, endOf(begin(channel, KvGrpc.getPutMethod())));
                 assertEquals(
@@ -115,7 +115,7 @@ final class RequestParsingTest {
             assertEquals(
                     "UNAUTHENTICATED: etcdserver: invalid auth token",
                     assertThrows(StatusException.class, () -> signedOut.put(etcdPut)).getMessage());
-            UserCluster.signIn(node.anonymous(), "root", NodeWithUsers.ROOT_PASSWORD);
+            GrpcCalls.signIn(node.anonymous(), "root", NodeWithUsers.ROOT_PASSWORD);
         } finally {
             stranger.shutdownNow();
         }

@@ -1,9 +1,9 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertRefused;
-import static io.quorate.boot.UserCluster.assertUnauthenticated;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.signIn;
+import static io.quorate.boot.GrpcCalls.assertRefused;
+import static io.quorate.boot.GrpcCalls.assertUnauthenticated;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.signIn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,7 +36,7 @@ final class ResetRootTest {
     @TempDir Path directory;
 
     /** Starts a node, and waits until its reset has ended. Returns what it has logged last. */
-    private static String outcomeOf(UserCluster.Call<?> start) throws Exception {
+    private static String outcomeOf(GrpcCalls.Call<?> start) throws Exception {
         try (var log = new RecordedLog(RootPasswordReset.class)) {
             start.make();
             Await.until("the reset ends", () -> !log.warnings().isEmpty());
@@ -50,7 +50,7 @@ final class ResetRootTest {
         Path file = Files.writeString(directory.resolve("password"), "found again\n");
         try (var cluster = new UserCluster(directory)) {
             int node = cluster.follower();
-            UserCluster.Call<?> restart =
+            GrpcCalls.Call<?> restart =
                     () -> {
                         cluster.start(node, "--reset-root=" + file);
                         return node;
@@ -80,7 +80,7 @@ final class ResetRootTest {
     void aFileThatWasGivenWhileUsersWereOffIsUsedUpAndAnotherPasswordIsNot() throws Exception {
         Path file = Files.writeString(directory.resolve("password"), "too early");
         try (var node = new NodeWithUsers(directory)) {
-            UserCluster.Call<?> restart =
+            GrpcCalls.Call<?> restart =
                     () -> {
                         node.restart("--reset-root=" + file);
                         return node;

@@ -1,21 +1,21 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertDenied;
-import static io.quorate.boot.UserCluster.assertRefused;
-import static io.quorate.boot.UserCluster.assertUnauthenticated;
-import static io.quorate.boot.UserCluster.bytes;
-import static io.quorate.boot.UserCluster.detail;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.in;
-import static io.quorate.boot.UserCluster.onKey;
-import static io.quorate.boot.UserCluster.put;
-import static io.quorate.boot.UserCluster.reason;
-import static io.quorate.boot.UserCluster.refusal;
-import static io.quorate.boot.UserCluster.right;
-import static io.quorate.boot.UserCluster.signIn;
+import static io.quorate.boot.GrpcCalls.assertDenied;
+import static io.quorate.boot.GrpcCalls.assertRefused;
+import static io.quorate.boot.GrpcCalls.assertUnauthenticated;
+import static io.quorate.boot.GrpcCalls.bytes;
+import static io.quorate.boot.GrpcCalls.detail;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.in;
+import static io.quorate.boot.GrpcCalls.onKey;
+import static io.quorate.boot.GrpcCalls.put;
+import static io.quorate.boot.GrpcCalls.reason;
+import static io.quorate.boot.GrpcCalls.refusal;
+import static io.quorate.boot.GrpcCalls.right;
+import static io.quorate.boot.GrpcCalls.signIn;
+import static io.quorate.boot.GrpcCalls.with;
 import static io.quorate.boot.UserCluster.to;
-import static io.quorate.boot.UserCluster.with;
 import static io.quorate.v1.Right.RIGHT_LEASE;
 import static io.quorate.v1.Right.RIGHT_LOCK;
 import static io.quorate.v1.Right.RIGHT_READ;
@@ -25,12 +25,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.grpc.stub.ClientCalls;
 import io.quorate.adapter.tls.TestCertificate;
 import io.quorate.boot.UserCluster.Account;
 import io.quorate.call.AccessErrors;
@@ -232,8 +229,8 @@ final class RightsTest {
                 done(() -> LocksGrpc.newBlockingV2Stub(cluster.as(1, owner)).lock(lock)).getFence();
         var locks = LocksGrpc.newBlockingV2Stub(cluster.as(1, other));
 
-        for (UserCluster.Call<?> call :
-                List.<UserCluster.Call<?>>of(
+        for (GrpcCalls.Call<?> call :
+                List.<GrpcCalls.Call<?>>of(
                         () -> kv(other, "").put(put("", "k").setLease(lease).build()),
                         () ->
                                 leases(other)
@@ -363,8 +360,8 @@ final class RightsTest {
             Channel channel = with(member, "quorate-group", group);
             var kv = KvGrpc.newBlockingV2Stub(channel);
             for (String keyspace : List.of("side", "orders", "carts", "absent")) {
-                for (UserCluster.Call<?> call :
-                        List.<UserCluster.Call<?>>of(
+                for (GrpcCalls.Call<?> call :
+                        List.<GrpcCalls.Call<?>>of(
                                 () -> kv.get(get(keyspace, "k").build()),
                                 () ->
                                         kv.put(
@@ -412,12 +409,12 @@ final class RightsTest {
     @Test
     void aGrantDoesNotPassToANewKeyspaceOfTheSameName() throws Exception {
         var keyspaces = KeyspacesGrpc.newBlockingV2Stub(cluster.root(1));
-        done(() -> keyspaces.create(UserCluster.keyspace("again").build()));
+        done(() -> keyspaces.create(GrpcCalls.keyspace("again").build()));
         Account app = cluster.add(onKey(RIGHT_WRITE, "again", "k"));
         done(() -> kv(app, "again").put(put("again", "k").build()));
 
         done(() -> keyspaces.delete(DeleteKeyspaceRequest.newBuilder().setName("again").build()));
-        done(() -> keyspaces.create(UserCluster.keyspace("again").build()));
+        done(() -> keyspaces.create(GrpcCalls.keyspace("again").build()));
 
         assertDenied(() -> kv(app, "again").put(put("again", "k").build()));
     }
@@ -642,11 +639,7 @@ final class RightsTest {
     void aRequestThatIsHeldBackIsJudgedWhenItIsServed() throws Exception {
         Account app = cluster.add(right(RIGHT_WRITE));
         Channel member = to("carts", cluster.as(cluster.leader(), app));
-        var asStream =
-                KvGrpc.getPutMethod().toBuilder()
-                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                        .build();
-        var held = ClientCalls.blockingBidiStreamingCall(member, asStream, CallOptions.DEFAULT);
+        var held = GrpcCalls.begin(member, KvGrpc.getPutMethod());
         held.write(put("carts", "late").build());
         // This one follows it on the same connection.
         done(() -> KvGrpc.newBlockingV2Stub(member).put(put("carts", "early").build()));

@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.onKey;
+import static io.quorate.boot.GrpcCalls.onKey;
 import static io.quorate.v1.Right.RIGHT_READ;
 import static io.quorate.v1.Right.RIGHT_WRITE;
 
@@ -216,7 +216,7 @@ final class RingBatchesTest {
 
     /** Without a deadline, a write is refused after a short pause of the node. */
     private static BlockingClientCall<PipelineRequest, PipelineResponse> stream() {
-        var channel = UserCluster.with(node.as(node.rootKey()), "quorate-group", "" + group);
+        var channel = GrpcCalls.with(node.as(node.rootKey()), "quorate-group", "" + group);
         return KvGrpc.newBlockingV2Stub(channel)
                 .withDeadlineAfter(Duration.ofMinutes(1))
                 .pipeline();

@@ -23,6 +23,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -142,13 +143,16 @@ public final class TestNodes implements AutoCloseable {
     }
 
     double metric(int node, TestCertificate trusted, String series) throws Exception {
+        return valueOf(series, https(node, trusted, "GET /metrics HTTP/1.1")).orElse(Double.NaN);
+    }
+
+    /** The value of one series in a page of metrics. Its name lacks the prefix "quorate_". */
+    static OptionalDouble valueOf(String series, String page) {
         String prefix = "quorate_" + series + " ";
-        return https(node, trusted, "GET /metrics HTTP/1.1")
-                .lines()
+        return page.lines()
                 .filter(line -> line.startsWith(prefix))
                 .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
-                .findFirst()
-                .orElse(Double.NaN);
+                .findFirst();
     }
 
     double metric(int node, String series) throws Exception {

@@ -75,7 +75,7 @@ final class TlsClusterTest {
     /** Followers forward it, once they know a leader. */
     private static void put(ManagedChannel member) throws Exception {
         var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-        UserCluster.done(() -> KvGrpc.newBlockingV2Stub(member).put(put));
+        GrpcCalls.done(() -> KvGrpc.newBlockingV2Stub(member).put(put));
     }
 
     private Address clientPort(int node) {

@@ -1,9 +1,9 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.put;
-import static io.quorate.boot.UserCluster.reason;
-import static io.quorate.boot.UserCluster.right;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.put;
+import static io.quorate.boot.GrpcCalls.reason;
+import static io.quorate.boot.GrpcCalls.right;
 import static io.quorate.v1.Right.RIGHT_LEASE;
 import static io.quorate.v1.Right.RIGHT_READ;
 import static io.quorate.v1.Right.RIGHT_WRITE;
@@ -60,7 +60,7 @@ import java.util.List;
 final class UserLimitsTest {
 
     private static final WatchRequest WATCH =
-            WatchRequest.newBuilder().setKey(UserCluster.bytes("k")).build();
+            WatchRequest.newBuilder().setKey(GrpcCalls.bytes("k")).build();
 
     @TempDir Path directory;
 
@@ -72,19 +72,19 @@ final class UserLimitsTest {
         return KvGrpc.newBlockingV2Stub(channel).get(get("", "k").build());
     }
 
-    private static void assertOverloaded(String what, UserCluster.Call<?> call) {
-        StatusException refusal = UserCluster.refusal(call);
+    private static void assertOverloaded(String what, GrpcCalls.Call<?> call) {
+        StatusException refusal = GrpcCalls.refusal(call);
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getStatus().getCode());
         assertEquals(
                 "too many " + what + " of this user at this member; not done",
                 refusal.getStatus().getDescription());
-        ErrorDetail detail = UserCluster.detail(refusal);
+        ErrorDetail detail = GrpcCalls.detail(refusal);
         assertEquals(ErrorReason.OVERLOADED, detail.getReason());
         assertEquals(OperationOutcome.NOT_DONE, detail.getOutcome());
         assertTrue(detail.getRetryAfterMs() > 0);
     }
 
-    private static void awaitServed(UserCluster.Call<?> call) throws Exception {
+    private static void awaitServed(GrpcCalls.Call<?> call) throws Exception {
         Await.until(
                 "the call is served", () -> reason(call) == ErrorReason.ERROR_REASON_UNSPECIFIED);
     }
@@ -126,7 +126,7 @@ final class UserLimitsTest {
             int ring = root.keyspace("carts").get(Bytes.utf8("k")).header().group();
             var greedy =
                     KvGrpc.newBlockingV2Stub(
-                            UserCluster.with(
+                            GrpcCalls.with(
                                     node.as(add(node, "greedy")), "quorate-group", "" + ring));
             var operation = PipelineOperation.newBuilder().setGet(get("carts", "k")).build();
             var batch =
@@ -193,8 +193,8 @@ final class UserLimitsTest {
             awaitServed(() -> watches.watch(WATCH).read());
 
             ManagedChannel second = node.connect();
-            Channel third = NodeWithUsers.as(node.connect(), key);
-            read(NodeWithUsers.as(second, key));
+            Channel third = GrpcCalls.withSecret(node.connect(), key);
+            read(GrpcCalls.withSecret(second, key));
             assertOverloaded("connections", () -> read(third));
             second.shutdownNow();
             awaitServed(() -> read(third));
@@ -216,7 +216,7 @@ final class UserLimitsTest {
                     "the share is used up",
                     () -> {
                         var _ =
-                                KvGrpc.newBlockingV2Stub(NodeWithUsers.as(connection, lazy))
+                                KvGrpc.newBlockingV2Stub(GrpcCalls.withSecret(connection, lazy))
                                         .range(RangeRequest.getDefaultInstance());
                         return reason(() -> read(node.as(lazy))) == ErrorReason.OVERLOADED;
                     });

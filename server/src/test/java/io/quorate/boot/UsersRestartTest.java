@@ -1,14 +1,14 @@
 package io.quorate.boot;
 
-import static io.quorate.boot.UserCluster.assertDenied;
-import static io.quorate.boot.UserCluster.detail;
-import static io.quorate.boot.UserCluster.done;
-import static io.quorate.boot.UserCluster.get;
-import static io.quorate.boot.UserCluster.in;
-import static io.quorate.boot.UserCluster.right;
-import static io.quorate.boot.UserCluster.signIn;
+import static io.quorate.boot.GrpcCalls.assertDenied;
+import static io.quorate.boot.GrpcCalls.detail;
+import static io.quorate.boot.GrpcCalls.done;
+import static io.quorate.boot.GrpcCalls.get;
+import static io.quorate.boot.GrpcCalls.in;
+import static io.quorate.boot.GrpcCalls.right;
+import static io.quorate.boot.GrpcCalls.signIn;
+import static io.quorate.boot.GrpcCalls.with;
 import static io.quorate.boot.UserCluster.to;
-import static io.quorate.boot.UserCluster.with;
 import static io.quorate.v1.Right.RIGHT_READ;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,7 +50,7 @@ final class UsersRestartTest {
                     get("carts", "k")
                             .setContext(in("carts").setLevel(ConsistencyLevel.EVENTUAL))
                             .build();
-            UserCluster.Call<GetResponse> atThird =
+            GrpcCalls.Call<GetResponse> atThird =
                     () -> KvGrpc.newBlockingV2Stub(to("carts", cluster.as(3, token))).get(read);
             cluster.start(3);
             done(atThird);
