@@ -8,8 +8,8 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.FakeEngineView;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
@@ -31,44 +31,12 @@ final class VersionUpgraderTest {
             Optional.of(CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.NEWEST)));
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
-    private EngineStatus.Role role = EngineStatus.Role.LEADER;
-    private final VersionUpgrader raising = new VersionUpgrader(new Where(), state);
-
-    /** A leader of three members. */
-    private final class Where implements EngineView {
-
-        private final Members members = Members.withoutAddresses(List.of(N1, N2, N3), List.of());
-
-        @Override
-        public EngineStatus.Role role() {
-            return role;
-        }
-
-        @Override
-        public long round() {
-            return 1;
-        }
-
-        @Override
-        public Optional<NodeId> leader() {
-            return Optional.of(N1);
-        }
-
-        @Override
-        public long commitIndex() {
-            return 0;
-        }
-
-        @Override
-        public long lastIndex() {
-            return 0;
-        }
-
-        @Override
-        public Members members() {
-            return members;
-        }
-    }
+    private final FakeEngineView engine =
+            new FakeEngineView(
+                    EngineStatus.Role.LEADER,
+                    N1,
+                    Members.withoutAddresses(List.of(N1, N2, N3), List.of()));
+    private final VersionUpgrader raising = new VersionUpgrader(engine, state);
 
     private void meet(NodeId member, int understands) {
         raising.connected(new ReplicaInput.PeerConnected(member, 1, understands));
@@ -99,7 +67,7 @@ final class VersionUpgraderTest {
     @Test
     void onlyALeaderRaisesIt() {
         allSupport(ClusterVersion.NEWEST);
-        role = EngineStatus.Role.FOLLOWER;
+        engine.role = EngineStatus.Role.FOLLOWER;
         assertEquals(Optional.empty(), raising.due());
     }
 

@@ -15,8 +15,8 @@ import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestReport.Weight;
 import io.quorate.core.command.DigestReports;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.FakeEngineView;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
@@ -48,15 +48,15 @@ class CorruptionCheckerTest {
     private final List<DigestMessage> told = new ArrayList<>();
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     private final List<NodeId> askedForState = new ArrayList<>();
-    private NodeId leader = LEADER;
-    private Members members = MEMBERS;
+    private final FakeEngineView engine =
+            new FakeEngineView(EngineStatus.Role.FOLLOWER, LEADER, MEMBERS);
     private long firstOrigin;
     private final CorruptionChecker digests = started();
 
     private CorruptionChecker started() {
         return new CorruptionChecker(
                 SELF,
-                new Following(),
+                engine,
                 state,
                 (scan, _) -> scans.add(scan),
                 LIMITS,
@@ -130,22 +130,22 @@ class CorruptionCheckerTest {
     void theLeaderGivesTheStateOnceAllOfTheMajorityAreRemoved() {
         state.apply(List.of(Entry.command(1, 1, putting(1))));
         compare(1, SOUND);
-        leader = new NodeId("n4");
+        var leader = new NodeId("n4");
+        engine.leader = leader;
         List<Member> left = Members.withoutAddresses(List.of(SELF, leader), List.of()).members();
 
-        members = new Members(Members.Phase.SETTLED, left, List.of(THIRD));
+        engine.members = new Members(Members.Phase.SETTLED, left, List.of(THIRD));
         digests.tick(0);
         assertFalse(digests.mayComeFrom(leader));
 
-        members = new Members(Members.Phase.SETTLED, left, List.of(LEADER, THIRD));
+        engine.members = new Members(Members.Phase.SETTLED, left, List.of(LEADER, THIRD));
         digests.tick(SECOND_NANOS);
         assertTrue(digests.mayComeFrom(leader));
         assertFalse(digests.mayComeFrom(new NodeId("n5")));
         assertEquals(List.of(LEADER, leader), askedForState);
 
-        NodeId sender = leader;
-        leader = new NodeId("n5");
-        assertTrue(digests.mayComeFrom(sender), "its transfer is under way");
+        engine.leader = new NodeId("n5");
+        assertTrue(digests.mayComeFrom(leader), "its transfer is under way");
     }
 
     private void scrub() {
@@ -178,39 +178,6 @@ class CorruptionCheckerTest {
         Bytes command = CommandCodec.encode(new Command.CompareDigests(reports));
         state.apply(List.of(Entry.command(1, index, command)));
         digests.applied(index, command);
-    }
-
-    private final class Following implements EngineView {
-
-        @Override
-        public EngineStatus.Role role() {
-            return EngineStatus.Role.FOLLOWER;
-        }
-
-        @Override
-        public long round() {
-            return 1;
-        }
-
-        @Override
-        public Optional<NodeId> leader() {
-            return Optional.of(leader);
-        }
-
-        @Override
-        public long commitIndex() {
-            return 0;
-        }
-
-        @Override
-        public long lastIndex() {
-            return 0;
-        }
-
-        @Override
-        public Members members() {
-            return members;
-        }
     }
 
     private final class Telling implements CorruptionChecker.Owner {
