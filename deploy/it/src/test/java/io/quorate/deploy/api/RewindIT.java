@@ -16,11 +16,11 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.WatchUpdate;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
-import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -11,16 +11,16 @@ import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.Ring;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunningProgram;
 import io.quorate.deploy.harness.TwoSites;
-import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -8,13 +8,13 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
-import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,6 +1,6 @@
 package io.quorate.deploy.bench;
 
-import io.quorate.deploy.chaos.Polling;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.SystemCommands;
 
 import java.io.BufferedReader;

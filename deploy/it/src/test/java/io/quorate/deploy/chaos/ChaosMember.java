@@ -1,6 +1,7 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.harness.NodeHttpClient;
+import io.quorate.deploy.harness.Polling;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.quorate.client.QuorumSettings;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Siblings;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;

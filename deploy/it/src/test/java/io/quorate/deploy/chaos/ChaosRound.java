@@ -4,6 +4,7 @@ import io.quorate.client.DigestComparison;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.verify.History;
 import io.quorate.verify.Verdict;
 

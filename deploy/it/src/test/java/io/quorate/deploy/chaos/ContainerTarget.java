@@ -14,6 +14,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.quorate.deploy.container.Image;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.NodeHttpClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.testkit.process.FreePorts;
 

@@ -11,6 +11,7 @@ import io.quorate.client.RangeQuery;
 import io.quorate.client.RequestOptions;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;

@@ -3,6 +3,7 @@ package io.quorate.deploy.chaos;
 import io.quorate.deploy.chaos.Timeline.FaultSpan;
 import io.quorate.deploy.chaos.Timeline.Role;
 import io.quorate.deploy.harness.LoadThrottle;
+import io.quorate.deploy.harness.Polling;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.quorate.client.KeyContext;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.Polling;
 
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KeyContext;
 import io.quorate.client.QuorumReceipt;
 import io.quorate.client.Siblings;
+import io.quorate.deploy.harness.Polling;
 
 import java.time.Duration;
 import java.util.List;

@@ -10,12 +10,13 @@ import io.quorate.client.QuorumSettings;
 import io.quorate.client.Update;
 import io.quorate.deploy.container.WithDocker;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.operations.Alerts;
-import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

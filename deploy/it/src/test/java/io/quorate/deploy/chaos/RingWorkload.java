@@ -8,6 +8,7 @@ import io.quorate.cli.verify.WorkloadRun;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.Polling;
 
 import java.util.List;
 

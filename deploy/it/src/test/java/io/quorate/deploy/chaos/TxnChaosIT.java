@@ -16,6 +16,7 @@ import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.RunsAlone;
 
 import org.junit.jupiter.api.Test;

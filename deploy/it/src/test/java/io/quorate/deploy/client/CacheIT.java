@@ -20,13 +20,13 @@ import io.quorate.client.Token;
 import io.quorate.client.core.Floors;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.operations.Eventually;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.AfterAll;

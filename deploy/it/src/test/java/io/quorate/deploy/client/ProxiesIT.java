@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.SystemCommands;
-import io.quorate.deploy.operations.Eventually;
 import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.Orphans;
 

@@ -1,6 +1,7 @@
 package io.quorate.deploy.container;
 
 import io.quorate.deploy.harness.NodeHttpClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.testkit.process.FreePorts;
 
 import java.nio.file.Path;
@@ -9,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 final class ComposeCluster implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofMinutes(5);
-    private static final CountDownLatch NEVER = new CountDownLatch(1);
+    private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final String project;
     private final List<Path> files =
@@ -115,16 +115,19 @@ final class ComposeCluster implements AutoCloseable {
 
     /** Waits until a node leads, and returns it. */
     String awaitLeader() {
-        long end = System.nanoTime() + DEADLINE.toNanos();
-        while (System.nanoTime() - end < 0) {
-            for (String node : nodes) {
-                try (var http = new NodeHttpClient(published("QUORATE_HTTP_PORT_", node))) {
-                    if (http.leads()) return node;
-                }
-            }
-            sleep();
+        List<String> found = new ArrayList<>();
+        if (!Polling.within(
+                DEADLINE,
+                PAUSE,
+                () -> nodes.stream().anyMatch(node -> leads(node) && found.add(node))))
+            throw new AssertionError("no node leads in " + DEADLINE);
+        return found.getFirst();
+    }
+
+    private boolean leads(String node) {
+        try (var http = new NodeHttpClient(published("QUORATE_HTTP_PORT_", node))) {
+            return http.leads();
         }
-        throw new AssertionError("no node leads in " + DEADLINE);
     }
 
     /** What the engine knows of a node's container, by a template such as {@code {{.State}}}. */
@@ -152,22 +155,10 @@ final class ComposeCluster implements AutoCloseable {
 
     /** Waits until the image's own health check says so. */
     void awaitHealthy(String node) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
-        while (!inspect(node, "{{.State.Health.Status}}").equals("healthy")) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError(
-                        node + " is not healthy in " + DEADLINE + "\n" + log(node));
-            }
-            sleep();
-        }
-    }
-
-    private static void sleep() {
-        try {
-            if (NEVER.await(500, TimeUnit.MILLISECONDS)) throw new AssertionError();
-        } catch (InterruptedException stopped) {
-            throw new AssertionError("interrupted", stopped);
-        }
+        BooleanSupplier isHealthy =
+                () -> inspect(node, "{{.State.Health.Status}}").equals("healthy");
+        if (!Polling.within(DEADLINE, PAUSE, isHealthy))
+            throw new AssertionError(node + " is not healthy in " + DEADLINE + "\n" + log(node));
     }
 
     /** What a node has said. */

@@ -7,15 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.Standby;
-import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.harness.Transcripts;
 import io.quorate.deploy.harness.TwoSites;
-import io.quorate.deploy.operations.Eventually;
 import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;

@@ -12,11 +12,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 
 import io.grpc.StatusRuntimeException;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.SystemCommands;
-import io.quorate.deploy.operations.Eventually;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;

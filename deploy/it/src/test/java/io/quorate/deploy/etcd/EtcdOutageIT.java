@@ -10,10 +10,10 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 
 import io.quorate.client.Bytes;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.operations.Eventually;
 import io.quorate.etcd.Etcd;
 
 import org.junit.jupiter.api.AfterEach;

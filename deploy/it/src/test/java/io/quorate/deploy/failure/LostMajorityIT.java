@@ -16,6 +16,7 @@ import io.quorate.client.Ring;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
@@ -23,7 +24,6 @@ import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeHttpClient;
 import io.quorate.deploy.harness.PartitionableCluster;
 import io.quorate.deploy.harness.ProgramResult;
-import io.quorate.deploy.operations.Eventually;
 import io.quorate.testkit.process.Orphans;
 
 import org.junit.jupiter.api.Test;

@@ -22,6 +22,7 @@ import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
@@ -29,7 +30,6 @@ import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TwoSites;
-import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;

@@ -25,7 +25,6 @@ public final class LocalCluster implements AutoCloseable {
 
     private static final Duration ELECTION_DEADLINE = Duration.ofSeconds(60);
     private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
-    private static final int OUTCOME_UNKNOWN = 4;
 
     /** The highest cluster version of this release. */
     public static final int NEWEST_VERSION = 9;
@@ -216,15 +215,9 @@ public final class LocalCluster implements AutoCloseable {
         return ProgramResult.run("kvctl", variables, new byte[0], arguments).expect(code);
     }
 
-    /**
-     * Runs a {@code kvctl member} command, and again if an election leaves its outcome unknown. The
-     * cluster may then refuse it as done already, so wait for its effect.
-     */
+    /** Runs a {@code kvctl member} command as {@link Eventually#hasKnownOutcome} does. */
     public void changeMembers(String... arguments) {
-        ProgramResult ended = InProcessKvctl.kvctl(endpoints(), arguments);
-        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
-        while (ended.exitCode() == OUTCOME_UNKNOWN)
-            ended = InProcessKvctl.kvctl(endpoints(), arguments);
+        Eventually.hasKnownOutcome(() -> InProcessKvctl.kvctl(endpoints(), arguments));
     }
 
     /**

@@ -24,6 +24,7 @@ import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
@@ -34,7 +35,6 @@ import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.TwoSites;
-import io.quorate.deploy.operations.Eventually;
 import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;

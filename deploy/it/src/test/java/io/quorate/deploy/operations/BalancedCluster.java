@@ -6,6 +6,7 @@ import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
 import io.quorate.client.Ring;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -24,9 +25,6 @@ import java.util.stream.Collectors;
 final class BalancedCluster implements AutoCloseable {
 
     static final int SIZE = 5;
-
-    /** An exit code of {@code kvctl}. */
-    static final int OUTCOME_UNKNOWN = 4;
 
     /** The site of a node that names none. */
     private static final String DEFAULT_SITE = "default";
@@ -150,11 +148,9 @@ final class BalancedCluster implements AutoCloseable {
         return kvctlAt(network.address(), arguments);
     }
 
-    /** An election may leave the outcome unknown. The second attempt may then find it done. */
+    /** Runs a command as {@link Eventually#hasKnownOutcome} does. */
     void change(String command) {
-        ProgramResult ended = kvctl(command);
-        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
-        while (ended.exitCode() == OUTCOME_UNKNOWN) ended = kvctl(command);
+        Eventually.hasKnownOutcome(() -> kvctl(command));
     }
 
     String endpoints() {

@@ -2,6 +2,7 @@ package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.TestCertificates;
 

@@ -4,9 +4,10 @@ import io.quorate.client.Batching;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RequestOptions;
-import io.quorate.deploy.chaos.Polling;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.Polling;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,6 +12,7 @@ import io.quorate.client.RequestOptions;
 import io.quorate.client.Right;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.TestUsers;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;

@@ -8,6 +8,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KvException;
 import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.testkit.process.FreePorts;

@@ -9,6 +9,7 @@ import io.quorate.client.GroupStatus;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Ring;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
 

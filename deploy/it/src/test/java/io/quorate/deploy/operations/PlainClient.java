@@ -12,6 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.quorate.client.Tls;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.etcd.Etcd;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Standby;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TwoSites;
 

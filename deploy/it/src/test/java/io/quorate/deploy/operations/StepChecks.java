@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.GroupStatus;
 import io.quorate.client.Ring;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.operations.Alerts.Alert;

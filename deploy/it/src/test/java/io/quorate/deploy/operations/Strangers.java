@@ -17,6 +17,7 @@ import io.grpc.StatusException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;

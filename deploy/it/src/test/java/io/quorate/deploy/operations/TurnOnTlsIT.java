@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.KvClient;
 import io.quorate.client.Tls;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;

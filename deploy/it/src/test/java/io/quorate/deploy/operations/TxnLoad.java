@@ -8,6 +8,7 @@ import io.quorate.cli.verify.TxnWorkload;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.Eventually;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.quorate.deploy.chaos;
+package io.quorate.deploy.harness;
 
 import io.quorate.client.KvException;
 
@@ -14,15 +14,15 @@ public final class Polling {
     /** Far more than anything here takes: it says that nothing moves, not that it is slow. */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
-    private static final long POLL_MILLIS = 50;
+    private static final Duration PAUSE = Duration.ofMillis(50);
     private static final CountDownLatch NEVER = new CountDownLatch(1);
 
     /** Ends an attempt that can show nothing any more. */
-    static final class InvalidAttemptException extends RuntimeException {
+    public static final class InvalidAttemptException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
 
-        InvalidAttemptException(String why) {
+        public InvalidAttemptException(String why) {
             super(why);
         }
     }
@@ -30,16 +30,21 @@ public final class Polling {
     private Polling() {}
 
     /** Waits until a condition is true. */
-    static void await(String description, BooleanSupplier condition) {
+    public static void await(String description, BooleanSupplier condition) {
         if (!within(DEADLINE, condition)) throw timedOut(description, null);
     }
 
     /** Whether a condition comes true in some time. */
     public static boolean within(Duration time, BooleanSupplier condition) {
+        return within(time, PAUSE, condition);
+    }
+
+    /** The same for a costly condition, with this pause between two checks. */
+    public static boolean within(Duration time, Duration pause, BooleanSupplier condition) {
         long end = System.nanoTime() + time.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) return false;
-            sleep(Duration.ofMillis(POLL_MILLIS));
+            sleep(pause);
         }
         return true;
     }
@@ -48,7 +53,7 @@ public final class Polling {
      * Makes numbered attempts until one succeeds, and returns its number. A call that fails for a
      * reason that may pass only ends its attempt.
      */
-    static int retry(String description, IntPredicate succeeds) {
+    public static int retry(String description, IntPredicate succeeds) {
         long end = System.nanoTime() + DEADLINE.toNanos();
         RuntimeException last = null;
         for (int number = 1; System.nanoTime() - end < 0; number++) {
@@ -60,7 +65,7 @@ public final class Polling {
             } catch (InvalidAttemptException why) {
                 last = why;
             }
-            sleep(Duration.ofMillis(POLL_MILLIS));
+            sleep(PAUSE);
         }
         throw timedOut(description, last);
     }

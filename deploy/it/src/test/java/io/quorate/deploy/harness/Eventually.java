@@ -1,10 +1,9 @@
-package io.quorate.deploy.operations;
+package io.quorate.deploy.harness;
+
+import static io.quorate.cli.output.ExitCode.OUTCOME_UNKNOWN;
 
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.quorate.deploy.chaos.Polling;
-import io.quorate.deploy.harness.ProgramResult;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +31,16 @@ public final class Eventually {
     }
 
     /**
+     * Runs a command that must not be refused, and repeats it while an election leaves its outcome
+     * unknown. A repetition may be refused as done already, so wait for the command's effect.
+     */
+    public static void hasKnownOutcome(Supplier<ProgramResult> command) {
+        ProgramResult ended = command.get();
+        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
+        while (ended.exitCode() == OUTCOME_UNKNOWN) ended = command.get();
+    }
+
+    /**
      * Repeats a {@code kvctl member} command until it is done. A new group may get another leader
      * meanwhile, which leaves the outcome unknown. Only then may the change be refused as done.
      */
@@ -40,7 +49,7 @@ public final class Eventually {
         holds(
                 () -> {
                     ProgramResult ended = command.get();
-                    if (ended.exitCode() == BalancedCluster.OUTCOME_UNKNOWN) mayBeDone.set(true);
+                    if (ended.exitCode() == OUTCOME_UNKNOWN) mayBeDone.set(true);
                     if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
                     ended.expect(0);
                 });
@@ -55,10 +64,7 @@ public final class Eventually {
                 get(
                         () -> {
                             ProgramResult ended = command.get();
-                            assertNotEquals(
-                                    BalancedCluster.OUTCOME_UNKNOWN,
-                                    ended.exitCode(),
-                                    ended::toString);
+                            assertNotEquals(OUTCOME_UNKNOWN, ended.exitCode(), ended::toString);
                             if (ended.exitCode() == NOT_DONE)
                                 assertTrue(ended.err().contains(words), ended::toString);
                             return ended;
