@@ -29,6 +29,23 @@ public final class KvdNode implements AutoCloseable {
     private static final Duration PAUSE_MAX = Duration.ofMillis(400);
     private static final Pattern CLUSTER_NAME = Pattern.compile("--cluster-name[= ](\\S+)");
 
+    /** The election timeout and the heartbeat of a node. */
+    @SuppressWarnings("ImmutableEnumChecker")
+    enum Timeouts {
+        /** The defaults of {@code kvd}. */
+        SHIPPED,
+        /** Longer than the defaults: a busy machine may stop a process for a third of a second. */
+        SHORT("--election-timeout", "1s", "--heartbeat", "100ms"),
+        /** A leader keeps its place through a stall of some seconds. */
+        LONG("--election-timeout", "5s", "--heartbeat", "100ms");
+
+        private final List<String> flags;
+
+        Timeouts(String... flags) {
+            this.flags = List.of(flags);
+        }
+    }
+
     private final String id;
     private final Path dataDir;
     private final Path log;
@@ -38,8 +55,7 @@ public final class KvdNode implements AutoCloseable {
     private final NodeRunner runner;
     private volatile boolean isKilled;
     private Path distribution = Distribution.home();
-    private boolean hasLongElectionTimeout;
-    private boolean hasShippedTimeouts;
+    private Timeouts timeouts = Timeouts.SHORT;
 
     /** The cluster that its certificate names; empty while it has none. */
     private Optional<String> certifiedFor = Optional.empty();
@@ -106,50 +122,42 @@ public final class KvdNode implements AutoCloseable {
         return id + "=" + peerAddress();
     }
 
-    /**
-     * The flags of this node in a cluster. Its election timeout is longer than the default, since a
-     * machine that runs many tests may not let a process run for a third of a second.
-     */
+    /** The flags of this node in a cluster. */
     public List<String> flags(String initialCluster) {
         return flags("--initial-cluster", initialCluster);
     }
 
     private List<String> flags(String how, String cluster) {
-        List<String> flags =
-                new ArrayList<>(
-                        List.of(
-                                "--id",
-                                id,
-                                "--data-dir",
-                                dataDir.toString(),
-                                "--client-listen",
-                                clientAddress(),
-                                "--peer-listen",
-                                peerAddress(),
-                                "--http-listen",
-                                httpAddress(),
-                                how,
-                                cluster,
-                                "--journal-segment-size",
-                                "8MiB"));
-        if (hasShippedTimeouts) return flags;
-        String timeout = hasLongElectionTimeout ? "5s" : "1s";
-        flags.addAll(List.of("--election-timeout", timeout, "--heartbeat", "100ms"));
+        List<String> flags = new ArrayList<>(ownFlags());
+        flags.addAll(List.of(how, cluster));
+        flags.addAll(timeouts.flags);
         return flags;
     }
 
-    /** It has the default timeouts of {@code kvd} from its next start on. */
-    void useShippedTimeouts() {
-        hasShippedTimeouts = true;
+    /** The flags for its id, its disk and its listeners. They name no cluster and no timeouts. */
+    public List<String> ownFlags() {
+        return List.of(
+                "--id",
+                id,
+                "--data-dir",
+                dataDir.toString(),
+                "--client-listen",
+                clientAddress(),
+                "--peer-listen",
+                peerAddress(),
+                "--http-listen",
+                httpAddress(),
+                "--journal-segment-size",
+                "8MiB");
     }
 
-    /** Whether it gets an election timeout that outlasts stalls, from its next start on. */
-    void setLongElectionTimeout(boolean hasLongElectionTimeout) {
-        this.hasLongElectionTimeout = hasLongElectionTimeout;
+    /** Sets its timeouts from its next start on. */
+    void setTimeouts(Timeouts timeouts) {
+        this.timeouts = timeouts;
     }
 
-    boolean hasLongElectionTimeout() {
-        return hasLongElectionTimeout;
+    Timeouts timeouts() {
+        return timeouts;
     }
 
     /** From its next start on it runs another distribution's {@code kvd}. */
@@ -170,7 +178,7 @@ public final class KvdNode implements AutoCloseable {
 
     /** Starts it with exactly these flags, and the timeouts of all nodes here. */
     public void startAs(List<String> flags) {
-        startWith(flags, "--election-timeout", "1s", "--heartbeat", "100ms");
+        startWith(flags, Timeouts.SHORT.flags.toArray(String[]::new));
     }
 
     /** Starts it with exactly these flags. */

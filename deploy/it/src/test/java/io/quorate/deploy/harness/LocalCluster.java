@@ -6,6 +6,7 @@ import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
 import io.quorate.client.MemberStatus.Phase;
 import io.quorate.client.QuorumOptions;
+import io.quorate.deploy.harness.KvdNode.Timeouts;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public final class LocalCluster implements AutoCloseable {
     private final List<KvdNode> nodes = new ArrayList<>();
     private final String initialCluster;
     private final String[] moreFlags;
-    private boolean hasStableLeader;
+    private Timeouts timeouts = Timeouts.SHORT;
 
     private LocalCluster(String test, int size, String... moreFlags) {
         this(test, Stream.generate(NodeEnvironment::onLoopback).limit(size).toList(), moreFlags);
@@ -71,7 +72,7 @@ public final class LocalCluster implements AutoCloseable {
     /** As {@link #started}, with the default timeouts of {@code kvd}. */
     public static LocalCluster startedWithShippedTimeouts(String test, int size) {
         var cluster = new LocalCluster(test, size);
-        cluster.nodes.forEach(KvdNode::useShippedTimeouts);
+        cluster.timeouts = Timeouts.SHIPPED;
         return cluster.allStarted();
     }
 
@@ -99,20 +100,24 @@ public final class LocalCluster implements AutoCloseable {
      * the only one that soon notices a paused leader.
      */
     public void stabilizeLeader() {
-        hasStableLeader = true;
+        timeouts = Timeouts.LONG;
+    }
+
+    private boolean hasStableLeader() {
+        return timeouts == Timeouts.LONG;
     }
 
     /** Starts all that do not run, and waits until each is ready. */
     public void startAll() {
-        boolean nextHasLongTimeout = hasStableLeader && leader().isPresent();
+        Timeouts next = hasStableLeader() && leader().isEmpty() ? Timeouts.SHORT : timeouts;
         for (KvdNode node : nodes) {
             if (node.isAlive()) continue;
-            node.setLongElectionTimeout(nextHasLongTimeout);
+            node.setTimeouts(next);
             node.start(initialCluster);
-            nextHasLongTimeout = hasStableLeader;
+            next = timeouts;
         }
         for (KvdNode node : nodes) node.awaitReady();
-        if (hasStableLeader) awaitLeader();
+        if (hasStableLeader()) awaitLeader();
     }
 
     /** A new cluster refuses what older releases lack, until its leader has met all members. */
@@ -146,7 +151,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts one node, with flags that are for this start alone; does not wait for it. */
     public void start(KvdNode node, String... extraFlags) {
-        node.setLongElectionTimeout(hasStableLeader);
+        node.setTimeouts(timeouts);
         node.start(initialCluster, extraFlags);
     }
 
@@ -175,7 +180,7 @@ public final class LocalCluster implements AutoCloseable {
     private KvdNode joining(KvdNode node) {
         String members = endpoints();
         nodes.add(node);
-        node.setLongElectionTimeout(hasStableLeader);
+        node.setTimeouts(timeouts);
         node.join(members);
         return node;
     }
@@ -245,7 +250,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private boolean keepsLeading(KvdNode leader) {
-        if (!hasStableLeader || leader.hasLongElectionTimeout()) return true;
+        if (!hasStableLeader() || leader.timeouts() == Timeouts.LONG) return true;
         requestTransfer(leader.clientAddress(), "");
         return false;
     }

@@ -27,7 +27,7 @@ final class OperatedMember implements AutoCloseable {
     private final UnaryOperator<String> advertised;
     private final List<String> clusterFlags = new ArrayList<>();
     private Optional<String> movedTo = Optional.empty();
-    private List<String> addressFlags;
+    private String advertiseFlag;
     private KvdNode process;
 
     /**
@@ -42,14 +42,9 @@ final class OperatedMember implements AutoCloseable {
     }
 
     private void takeNewAddresses() {
-        process = new KvdNode(id, logs, NodeEnvironment.onLoopback());
+        process = new KvdNode(id, logs, NodeEnvironment.onLoopback().withData(disk.dataDir()));
         process.install(SERVER);
-        addressFlags =
-                List.of(
-                        "--client-listen=" + process.clientAddress(),
-                        "--advertise-client=" + advertised.apply(process.clientAddress()),
-                        "--peer-listen=" + process.peerAddress(),
-                        "--http-listen=" + process.http().address());
+        advertiseFlag = "--advertise-client=" + advertised.apply(process.clientAddress());
     }
 
     KvdNode process() {
@@ -63,9 +58,8 @@ final class OperatedMember implements AutoCloseable {
 
     /** Starts it, with flags for this start alone. Does not wait. */
     void start(String... extraFlags) {
-        List<String> flags = new ArrayList<>(addressFlags);
-        flags.addAll(List.of("--id=" + id, "--data-dir=" + disk.dataDir()));
-        flags.add("--journal-segment-size=8MiB");
+        List<String> flags = new ArrayList<>(process.ownFlags());
+        flags.add(advertiseFlag);
         // Five nodes with three groups each would keep a busy machine in elections.
         flags.addAll(List.of("--election-timeout=3s", "--heartbeat=250ms"));
         flags.addAll(clusterFlags);
