@@ -12,9 +12,9 @@ import io.quorate.client.Tls;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.EtcdProcess;
-import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.TestCertificates;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,8 +44,8 @@ class SecuredEtcdIT {
 
     @BeforeAll
     static void start() throws IOException {
-        InProcessKvctl.kvctl("", "cert", "dev", FILES.toString(), "etcd=127.0.0.1").expect(0);
-        InProcessKvctl.kvctl("", "cert", "user", FILES.toString(), "app").expect(0);
+        TestCertificates.cert("dev", FILES.toString(), "etcd=127.0.0.1");
+        TestCertificates.cert("user", FILES.toString(), "app");
         etcd = EtcdProcess.withTls(FILES, FILES.resolve("etcd"), FILES.resolve("root"));
         cluster = LocalCluster.started("secured-etcd", 1);
         etcd.ctl("put app/1 Ada", "");

@@ -7,9 +7,9 @@ import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.KvdNode;
-import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.SystemCommands;
+import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.Orphans;
 
@@ -141,8 +141,7 @@ class ProxiesIT {
 
     @BeforeAll
     static void start() {
-        ProgramResult.run("kvctl", "cert", "dev", CA.getParent().toString(), "n1=127.0.0.1")
-                .expect(0);
+        TestCertificates.cert("dev", CA.getParent().toString(), "n1=127.0.0.1");
         node =
                 new KvdNode(
                         "n1", FILES, "--tls-dir=" + CA.resolveSibling("n1"), "--client-certs=ask");

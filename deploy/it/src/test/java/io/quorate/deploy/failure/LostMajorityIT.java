@@ -21,10 +21,9 @@ import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.harness.NodeHttpClient;
 import io.quorate.deploy.harness.PartitionableCluster;
 import io.quorate.deploy.harness.ProgramResult;
-import io.quorate.testkit.process.Orphans;
+import io.quorate.testkit.process.NodeProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Real nodes, of which two of three come back without their disks: they are no cluster, however
@@ -185,10 +183,9 @@ class LostMajorityIT {
     }
 
     /** Does what the page says, at these nodes' addresses. */
-    private static void recover(KvdNode survivor, List<KvdNode> lost)
-            throws IOException, InterruptedException {
+    private static void recover(KvdNode survivor, List<KvdNode> lost) throws IOException {
         List<KvdNode> machines = List.of(lost.getFirst(), lost.getLast(), survivor);
-        List<Process> started = new ArrayList<>();
+        List<NodeProcess> started = new ArrayList<>();
         try {
             for (String line : commands()) {
                 List<String> words = new ArrayList<>(List.of(line.split("\\s+")));
@@ -197,40 +194,37 @@ class LostMajorityIT {
                 int dataDir = words.indexOf("/var/lib/quorate");
                 if (dataDir > 0) {
                     String id = words.get(words.indexOf("--id") + 1);
-                    words.set(dataDir, dataDirOf(id, machines).toString());
+                    words.set(dataDir, machineOf(id, machines).dataDir().toString());
                 }
                 if (program.equals("kvd") && !words.contains("--sole-survivor")) {
-                    started.add(start(words, survivor.dataDir().getParent()));
+                    started.add(
+                            start(
+                                    words,
+                                    machineOf(words.get(words.indexOf("--id") + 1), machines)));
                 } else {
                     ProgramResult ended = ProgramResult.run(program, words.toArray(String[]::new));
                     assertEquals(0, ended.exitCode(), ended::toString);
                 }
             }
             for (KvdNode machine : machines) {
-                awaitReady(machine.http(), started);
+                started.getFirst()
+                        .await(
+                                DEADLINE,
+                                "runs until " + machine.httpAddress() + " is ready",
+                                machine::isReady);
                 ProgramResult read = InProcessKvctl.kvctl(machine.clientAddress(), "get", "kept");
                 assertEquals("by all", read.text().strip(), read::toString);
             }
         } finally {
-            for (Process process : started) process.destroyForcibly();
+            started.forEach(NodeProcess::killAndWait);
         }
     }
 
-    private static void awaitReady(NodeHttpClient pages, List<Process> processes)
-            throws InterruptedException {
-        long end = System.nanoTime() + DEADLINE.toNanos();
-        while (!pages.isReady()) {
-            boolean hasEnded = processes.getFirst().waitFor(100, TimeUnit.MILLISECONDS);
-            assertFalse(hasEnded, "the survivor has ended");
-            assertTrue(System.nanoTime() - end < 0, pages.address() + " is not ready");
-        }
-    }
-
-    private static Path dataDirOf(String id, List<KvdNode> machines) {
+    private static KvdNode machineOf(String id, List<KvdNode> machines) {
         return switch (id) {
-            case "n3" -> machines.getLast().dataDir();
-            case "n4" -> machines.get(0).dataDir();
-            default -> machines.get(1).dataDir();
+            case "n3" -> machines.getLast();
+            case "n4" -> machines.get(0);
+            default -> machines.get(1);
         };
     }
 
@@ -247,20 +241,17 @@ class LostMajorityIT {
         return result;
     }
 
-    private static Process start(List<String> flags, Path logs) throws IOException {
+    private static NodeProcess start(List<String> flags, KvdNode machine) {
         List<String> command = new ArrayList<>();
         command.add(Distribution.program("kvd").toString());
         command.addAll(flags);
         command.addAll(List.of("--engine", Distribution.engine()));
         // As patient as the others of these tests: many processes share the machine.
         command.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
-        Path log = logs.resolve("recovered-" + flags.get(1) + ".log");
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
-        Orphans.watch(process);
+        String id = flags.get(1);
+        Path log = machine.dataDir().resolveSibling("recovered-" + id + ".log");
+        var process = new NodeProcess(id, machine.httpAddress(), log);
+        process.start(command);
         return process;
     }
 

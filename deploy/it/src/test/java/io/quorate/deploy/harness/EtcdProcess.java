@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.testkit.process.FreePorts;
-import io.quorate.testkit.process.Orphans;
+import io.quorate.testkit.process.NodeProcess;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,16 +19,15 @@ public final class EtcdProcess implements AutoCloseable {
     private final String address = "127.0.0.1:" + FreePorts.take();
     private final String url;
     private final List<String> ctlFlags;
-    private final Process process;
+    private final NodeProcess process;
 
     /** Returns at once. The first command waits until etcd serves. */
-    public EtcdProcess(Path directory) throws IOException {
+    public EtcdProcess(Path directory) {
         this(directory, "http", List.of(), List.of());
     }
 
     /** One that demands a client's certificate. Each side has a directory of {@code kvctl cert}. */
-    public static EtcdProcess withTls(Path directory, Path ofEtcd, Path ofEtcdctl)
-            throws IOException {
+    public static EtcdProcess withTls(Path directory, Path ofEtcd, Path ofEtcdctl) {
         return new EtcdProcess(
                 directory,
                 "https",
@@ -43,8 +42,7 @@ public final class EtcdProcess implements AutoCloseable {
                         "--cacert=" + ofEtcdctl.resolve("ca.crt")));
     }
 
-    private EtcdProcess(Path directory, String scheme, List<String> flags, List<String> ctlFlags)
-            throws IOException {
+    private EtcdProcess(Path directory, String scheme, List<String> flags, List<String> ctlFlags) {
         this.ctlFlags = ctlFlags;
         url = scheme + "://" + address;
         String peer = "http://127.0.0.1:" + FreePorts.take();
@@ -59,12 +57,8 @@ public final class EtcdProcess implements AutoCloseable {
                                 "--initial-advertise-peer-urls=" + peer,
                                 "--initial-cluster=default=" + peer));
         command.addAll(flags);
-        process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("etcd.log").toFile())
-                        .start();
-        Orphans.watch(process);
+        process = new NodeProcess("etcd", address, directory.resolve("etcd.log"));
+        process.start(command);
     }
 
     public String address() {
@@ -93,6 +87,6 @@ public final class EtcdProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.killAndWait();
     }
 }
