@@ -58,6 +58,11 @@ enum KeyspaceKind {
         return OperatedMember.isThisBuild() ? List.of(values()) : released();
     }
 
+    /** The quorum keyspaces among {@link #operated}. */
+    static List<KeyspaceKind> operatedRings() {
+        return operated().stream().filter(KeyspaceKind::isRing).toList();
+    }
+
     /** Those that release 0.2.0 has. */
     static List<KeyspaceKind> released() {
         return Arrays.stream(values()).filter(kind -> !kind.isDataType()).toList();

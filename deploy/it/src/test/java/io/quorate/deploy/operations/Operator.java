@@ -181,8 +181,7 @@ final class Operator {
 
     /** Each ring gets a fourth copy and other quorums. It goes back to three, on other members. */
     void alterRings() {
-        List<KeyspaceKind> rings =
-                KeyspaceKind.operated().stream().filter(KeyspaceKind::isRing).toList();
+        List<KeyspaceKind> rings = KeyspaceKind.operatedRings();
         assertRefused("keyspace alter siblings --copies 3 --w 4", "INVALID", "w must be 1 to 3");
         alterAll(rings, _ -> "--copies 4 --r 2 --w 3");
         load.audit();
@@ -347,8 +346,7 @@ final class Operator {
         List<String> others = othersThan(victim);
         String allButOne = String.join(" ", others.subList(1, others.size()));
         assertRefused("member remove " + allButOne, "WOULD_LOSE_QUORUM", "");
-        for (KeyspaceKind ring :
-                KeyspaceKind.operated().stream().filter(KeyspaceKind::isRing).toList()) {
+        for (KeyspaceKind ring : KeyspaceKind.operatedRings()) {
             if (!replicas(ring).contains(victim.id)) continue;
             String write =
                     switch (ring) {

@@ -193,11 +193,7 @@ final class StepChecks implements AutoCloseable {
         }
         assertEquals(0, data.at("/groups/leaderless").asInt(), "groups without a leader");
         assertEquals(
-                KeyspaceKind.operated().stream()
-                        .filter(KeyspaceKind::isRing)
-                        .map(KeyspaceKind::keyspace)
-                        .sorted()
-                        .toList(),
+                KeyspaceKind.operatedRings().stream().map(KeyspaceKind::keyspace).sorted().toList(),
                 data.get("rings").findValuesAsString("keyspace").stream().sorted().toList(),
                 "the rings in the console");
         for (JsonNode ring : data.get("rings")) {
