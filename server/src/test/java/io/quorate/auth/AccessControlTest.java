@@ -409,7 +409,7 @@ final class AccessControlTest {
     }
 
     @Test
-    void aCallIsAStrangersOnlyUntilItsTokenIsVerified() throws Exception {
+    void aCallIsUnauthenticatedOnlyUntilItsTokenIsVerified() throws Exception {
         change(new AccountChange.Enable(HASH));
         String token = tokenOf(node(CLUSTER));
         var call = new RecordingCall<>(WatchGrpc.getWatchMethod(), AFAR, _ -> {});

@@ -76,11 +76,10 @@ final class RequestParsingTest {
     }
 
     @Test
-    void aStrangerIsRefusedBeforeItSendsARequest() {
-        for (Channel stranger :
-                List.of(node.anonymous(), node.as("qk_wrong"), node.as("no token"))) {
+    void anUnauthenticatedCallerIsRefusedBeforeItSendsARequest() {
+        for (Channel caller : List.of(node.anonymous(), node.as("qk_wrong"), node.as("no token"))) {
             for (Channel channel :
-                    List.of(stranger, GrpcCalls.with(stranger, GroupHeader.KEY.name(), "1"))) {
+                    List.of(caller, GrpcCalls.with(caller, GroupHeader.KEY.name(), "1"))) {
                 assertEquals(
                         Status.Code.UNAUTHENTICATED, endOf(begin(channel, KvGrpc.getPutMethod())));
                 assertEquals(
@@ -91,19 +90,19 @@ final class RequestParsingTest {
 
     /** A request counts until its client ends the call, which these never do. */
     @Test
-    void theRequestsOfStrangersLeaveTheBudgetToUsers() throws Exception {
+    void unauthenticatedRequestsLeaveTheBudgetToUsers() throws Exception {
         var large = ByteString.copyFrom(new byte[1 << 20]);
         var check = HealthCheckRequest.newBuilder().setServiceBytes(large).build();
         var signIn = SignInRequest.newBuilder().setUserBytes(large).build();
         var etcdPut = Etcd.PutRequest.newBuilder().setKey(KEY).setValue(large).build();
         long budget = CallMemory.requestBytesMax(Runtime.getRuntime().maxMemory());
         double refused = node.metric(REFUSED);
-        ManagedChannel stranger = node.connect();
+        ManagedChannel caller = node.connect();
         try {
             for (long sent = 0; sent <= budget; sent += 3L * large.size()) {
-                send(stranger, HealthGrpc.getCheckMethod(), check);
-                send(stranger, AuthGrpc.getSignInMethod(), signIn);
-                send(stranger, KVGrpc.getPutMethod(), etcdPut);
+                send(caller, HealthGrpc.getCheckMethod(), check);
+                send(caller, AuthGrpc.getSignInMethod(), signIn);
+                send(caller, KVGrpc.getPutMethod(), etcdPut);
             }
             long beyond = budget / 2 / large.size();
             Await.until("most are refused", () -> node.metric(REFUSED) > refused + beyond);
@@ -117,7 +116,7 @@ final class RequestParsingTest {
                     assertThrows(StatusException.class, () -> signedOut.put(etcdPut)).getMessage());
             GrpcCalls.signIn(node.anonymous(), "root", NodeWithUsers.ROOT_PASSWORD);
         } finally {
-            stranger.shutdownNow();
+            caller.shutdownNow();
         }
         Await.until("all is released", () -> node.metric("server_request_bytes") == 0);
     }

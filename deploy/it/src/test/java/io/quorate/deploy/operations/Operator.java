@@ -255,10 +255,10 @@ final class Operator {
         cluster.users.changeRights();
     }
 
-    void meetStrangers() {
-        try (var strangers = new Strangers(cluster.network.address())) {
-            strangers.fillBudget();
-            Eventually.holds(strangers::assertUserIsServed);
+    void meetUnauthenticatedCallers() {
+        try (var callers = new UnauthenticatedCallers(cluster.network.address())) {
+            callers.fillBudget();
+            Eventually.holds(callers::assertUserIsServed);
             load.awaitService();
         }
     }

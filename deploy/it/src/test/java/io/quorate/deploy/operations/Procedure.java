@@ -26,7 +26,7 @@ enum Procedure {
     HUNG_DISK(Operator::hangDisk),
     ROTATE_CA(Operator::rotateCa),
     CHANGE_RIGHTS(Operator::changeRights),
-    STRANGERS(Operator::meetStrangers),
+    UNAUTHENTICATED(Operator::meetUnauthenticatedCallers),
     ALTER(Operator::alterRings),
     REWIND(Operator::rewind),
     SWITCHOVER(Operator::switchOver),
@@ -38,7 +38,8 @@ enum Procedure {
             Reason.SHUTTING_DOWN,
             Reason.UNREACHABLE);
 
-    private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS, STRANGERS);
+    private static final List<Procedure> OF_SECURITY =
+            List.of(ROTATE_CA, CHANGE_RIGHTS, UNAUTHENTICATED);
     private static final List<Procedure> OF_DISASTERS = List.of(REWIND, SWITCHOVER, PROMOTE);
 
     /**

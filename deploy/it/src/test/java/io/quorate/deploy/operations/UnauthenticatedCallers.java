@@ -28,7 +28,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Callers with a wrong API key, who take all the memory that one member gives them. */
-final class Strangers implements AutoCloseable {
+final class UnauthenticatedCallers implements AutoCloseable {
 
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1 << 20]);
 
@@ -38,7 +38,7 @@ final class Strangers implements AutoCloseable {
     private final ManagedChannel connection;
     private final Queue<Status.Code> ends = new ConcurrentLinkedQueue<>();
 
-    Strangers(String address) {
+    UnauthenticatedCallers(String address) {
         connection = PlainClient.connect(address);
     }
 
