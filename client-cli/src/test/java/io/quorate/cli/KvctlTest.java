@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+/** kvctl with wrong command lines, and with members that fail. OneNodeTest has a real node. */
 final class KvctlTest {
 
     private final FakeCluster cluster = new FakeCluster(3);
@@ -37,76 +37,6 @@ final class KvctlTest {
         var all = new ArrayList<>(List.of("--endpoints", String.join(",", cluster.addresses())));
         all.addAll(List.of(args));
         return all.toArray(String[]::new);
-    }
-
-    @Test
-    void getPrintsTheValueAloneThenANewline() {
-        assertEquals(new Run(0, "stored, revision 1\n", ""), run("put", "greeting", "hello"));
-        assertEquals(new Run(0, "hello\n", ""), run("get", "greeting"));
-        assertEquals(new Run(0, "hello", ""), run("get", "--raw", "greeting"));
-    }
-
-    @Test
-    void aKeyThatDoesNotExistIsExitCode1() {
-        assertEquals(
-                new Run(1, "", "kvctl get: not found: there is no key 'nobody' at revision 0.\n"),
-                run("get", "nobody"));
-        assertEquals(1, kvctl("delete", "nobody").code());
-        assertTrue(kvctl("-o", "json", "get", "nobody").out().startsWith("{\"found\":false,"));
-    }
-
-    @Test
-    void anyBytesPassThroughStandardInputAndOutput() {
-        byte[] all = new byte[256];
-        for (int i = 0; i < all.length; i++) all[i] = (byte) i;
-        assertEquals(0, KvctlRun.with(Map.of(), all, pointed("put", "bytes", "-")).code());
-        assertArrayEquals(all, kvctl("get", "--raw", "bytes").outBytes());
-    }
-
-    @Test
-    void anEmptyValueIsStored() {
-        assertEquals(0, kvctl("put", "empty", "").code());
-        assertEquals(new Run(0, "\n", ""), run("get", "empty"));
-    }
-
-    @Test
-    void jsonCarriesEveryByteInBase64AndTextWhereItIsText() {
-        KvctlRun.with(Map.of(), new byte[] {(byte) 0xFF, 0}, pointed("put", "k\"\n", "-"));
-        assertEquals(
-                "{\"found\":true,\"key\":{\"base64\":\"ayIK\",\"utf8\":\"k\\\"\\n\"},"
-                        + "\"value\":{\"base64\":\"/wA=\"},\"create_revision\":1,"
-                        + "\"mod_revision\":1,\"version\":1,\"lease\":0,\"header\":{\"cluster_id\":"
-                        + "\"0000000051c0ffee\",\"node\":\"n1\",\"term\":7,\"revision\":1,"
-                        + "\"level\":\"linearizable\"}}\n",
-                kvctl("get", "k\"\n", "-o", "json").out());
-    }
-
-    @Test
-    void keysThatBeginWithADashComeAfterTwoDashes() {
-        assertEquals(0, kvctl("put", "--", "-k", "-v").code());
-        assertEquals("-v\n", kvctl("get", "--", "-k").out());
-        KvctlRun wrong = kvctl("put", "-k", "v");
-        assertEquals(2, wrong.code());
-        assertTrue(wrong.err().contains("put -- before the arguments"), wrong.err());
-    }
-
-    @Test
-    void argumentsAreTakenAsTheyAre() {
-        assertEquals(0, kvctl("put", "@/etc/passwd", "${user.home} \"quoted\"").code());
-        assertEquals("${user.home} \"quoted\"\n", kvctl("get", "@/etc/passwd").out());
-    }
-
-    @Test
-    void rangePrintsKeysInByteOrderAndEscapesWhatWouldBreakALine() {
-        kvctl("put", "user/b", "2");
-        kvctl("put", "user/a", "1\t\n\\");
-        kvctl("put", "user0", "no");
-        assertEquals(
-                "user/a\t1\\x09\\x0a\\x5c\nuser/b\t2\n", kvctl("range", "--prefix", "user/").out());
-        assertEquals("user/b\t2\nuser0\tno\n", kvctl("range", "user/b").out());
-        assertEquals("user/b\n", kvctl("range", "--keys-only", "user/b", "user0").out());
-        assertEquals(
-                "user/a\n", kvctl("range", "--keys-only", "--prefix", "", "--limit", "1").out());
     }
 
     @Test
@@ -345,12 +275,5 @@ final class KvctlTest {
                                         + ".*\"p99.9\":[0-9.]+,.*\"errors\":\\{}}\n"),
                 bench.out());
         assertEquals(10, cluster.keyCount());
-    }
-
-    private record Run(int code, String out, String err) {}
-
-    private Run run(String... args) {
-        KvctlRun ran = kvctl(args);
-        return new Run(ran.code(), ran.out(), ran.err());
     }
 }

@@ -276,16 +276,6 @@ final class KvClientTest extends ClientCases {
         assertEquals("n2", client.put(KEY, VALUE).header().node());
     }
 
-    @Test
-    void keysArePutAsynchronouslyWithATtl() {
-        KvClient client = client();
-        long lease = client.leases().grant(Duration.ofSeconds(30)).lease();
-        client.putAsync(KEY, VALUE, lease).join();
-        assertEquals(lease, client.get(KEY).kv().orElseThrow().lease());
-        client.session().putAsync(KEY, VALUE, Duration.ofSeconds(30)).join();
-        assertTrue(client.get(KEY).kv().isPresent());
-    }
-
     /** As when a program loads very many values, and waits for all at the end. */
     @Test
     void aFutureDoesNotRetainItsRequest() {

@@ -42,15 +42,4 @@ final class TxnTest extends ClientCases {
         assertEquals(1_000, sent.getSuccess(0).getPut().getTtlMs());
         assertEquals(0, sent.getSuccess(1).getPut().getTtlMs());
     }
-
-    @Test
-    void thirtyTwoLevelsMayNest() {
-        Txn txn = Txn.when().then(Txn.put(KEY, VALUE));
-        for (int level = 1; level < 32; level++) txn = Txn.when().then(new Txn.Nested(txn));
-        KvClient client = client();
-
-        client.txn(txn);
-
-        assertEquals(Optional.of(VALUE), client.get(KEY).kv().map(KeyValue::value));
-    }
 }

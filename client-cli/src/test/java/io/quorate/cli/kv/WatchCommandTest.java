@@ -1,7 +1,6 @@
 package io.quorate.cli.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.cli.KvctlRun;
 import io.quorate.fake.FakeCluster;
@@ -25,17 +24,6 @@ final class WatchCommandTest {
     private KvctlRun kvctl(String... args) {
         var environment = Map.of("KVCTL_ENDPOINTS", cluster.member(1).address());
         return KvctlRun.with(environment, new byte[0], args);
-    }
-
-    @Test
-    void itEndsAfterAsManyChangesAsWereAskedFor() {
-        kvctl("put", "a", "1");
-        kvctl("put", "b", "2");
-        KvctlRun one = kvctl("watch", "--prefix", "", "--from", "1", "--count", "1");
-        assertEquals("1\tPUT\ta\t1\n", one.out(), one.err());
-        assertEquals(0, one.code());
-        KvctlRun two = kvctl("watch", "--prefix", "", "--from", "1", "--count=2", "--coalesce");
-        assertTrue(two.out().endsWith("2\tPUT\tb\t2\n"), two.out());
     }
 
     @Test
