@@ -1,11 +1,15 @@
 package io.quorate.fake;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.Event;
 import io.quorate.v1.KeyValue;
-import io.quorate.v1.Standing;
+import io.quorate.v1.RangeOrder;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.StatusResponse;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,8 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Members that speak the real protocol over real sockets and keep one map between them: what the
- * client and kvctl are tested against. Each can be made to fail in a chosen way.
+ * Members that speak the real protocol over real sockets, for tests of the client and kvctl that
+ * script faults, redirects or timing. They keep one map between them, and do only as much of the
+ * store's work as those tests need. A test without a script belongs on a real node, as in
+ * OneNodeTest.
  */
 public final class FakeCluster implements AutoCloseable {
 
@@ -53,18 +59,16 @@ public final class FakeCluster implements AutoCloseable {
     /** Sends the responses to who leads an election. */
     volatile Executor leaderResponses = Runnable::run;
 
-    /** Members that were added, beside those that there are, and ids that were removed. */
-    final Map<String, Standing> added = new ConcurrentSkipListMap<>();
+    /** What each status says as well, such as further members. */
+    public volatile StatusResponse addedToStatus = StatusResponse.getDefaultInstance();
+
+    /** The last request to change the members. */
+    public volatile Message lastChange = Empty.getDefaultInstance();
 
     /** The client addresses that a status shows in place of the true ones, by id. */
     public final Map<String, String> announced = new ConcurrentHashMap<>();
 
     final AtomicInteger statusesServed = new AtomicInteger();
-
-    /** The peer addresses that members were given, by id. */
-    final Map<String, String> moved = new ConcurrentSkipListMap<>();
-
-    final List<String> removed = new CopyOnWriteArrayList<>();
 
     /** Whether somebody else holds every lock. */
     public volatile boolean locksAreTaken;
@@ -217,6 +221,18 @@ public final class FakeCluster implements AutoCloseable {
         return keys.stream().filter(this::delete).count();
     }
 
+    /** The keys of a range, in the order of their bytes or its reverse. */
+    List<KeyValue> select(RangeRequest request) {
+        ByteString end = request.getEnd();
+        List<KeyValue> ascending =
+                map.tailMap(request.getStart()).values().stream()
+                        .takeWhile(kv -> end.isEmpty() || ORDER.compare(kv.getKey(), end) < 0)
+                        .toList();
+        return request.getOrder() == RangeOrder.RANGE_ORDER_DESCENDING
+                ? ascending.reversed()
+                : ascending;
+    }
+
     private void notifyWatchers(Event.Type type, KeyValue kv) {
         Event event = Event.newBuilder().setType(type).setKv(kv).build();
         lastChanges.put(kv.getKey(), event);
@@ -230,12 +246,5 @@ public final class FakeCluster implements AutoCloseable {
     @Override
     public void close() {
         members.forEach(FakeMember::stop);
-    }
-
-    /** Runs one member until the process is ended; prints its address. For measuring. */
-    public static void main(String[] args) throws InterruptedException {
-        var cluster = new FakeCluster(1);
-        System.out.println(cluster.member(1).address());
-        Thread.currentThread().join();
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.fake;
 
+import com.google.protobuf.Message;
+
 import io.grpc.stub.StreamObserver;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ChangeResponse;
@@ -7,7 +9,6 @@ import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.Liveness;
 import io.quorate.v1.Member;
 import io.quorate.v1.MembershipPhase;
-import io.quorate.v1.NewMember;
 import io.quorate.v1.PromoteMembersRequest;
 import io.quorate.v1.RemoveMembersRequest;
 import io.quorate.v1.ReplaceMemberRequest;
@@ -20,14 +21,13 @@ import io.quorate.v1.TransferLeadershipRequest;
 import io.quorate.v1.TransferLeadershipResponse;
 import io.quorate.v1.UpdateMembersRequest;
 
-/** What a {@link FakeMember} says of its cluster, and how it takes changes of the members. */
+/** The status of a {@link FakeMember}. It records each change of members, and makes none. */
 final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
 
     private static final String PEER_ADDRESS = "127.0.0.1:7200";
 
     private final FakeMember member;
     private final FakeCluster cluster;
-    private volatile int writeQuorum;
 
     FakeClusterService(FakeMember member, FakeCluster cluster) {
         this.member = member;
@@ -47,138 +47,78 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                         .setCommitIndex(40)
                         .setAppliedIndex(member.leads() ? 40 : 38)
                         .setLastIndex(41)
-                        .setWriteQuorum(writeQuorum)
                         .setFirstIndex(1);
         response.setPhase(MembershipPhase.MEMBERSHIP_SETTLED);
         for (FakeMember each : cluster.members()) {
             response.addMembers(
-                    described(each.id(), Standing.STANDING_VOTER)
+                    Member.newBuilder()
+                            .setId(each.id())
+                            .setStanding(Standing.STANDING_VOTER)
+                            .setNext(Standing.STANDING_VOTER)
                             .setClientAddress(
                                     cluster.announced.getOrDefault(each.id(), each.address()))
-                            .setPeerAddress(cluster.moved.getOrDefault(each.id(), PEER_ADDRESS))
+                            .setPeerAddress(PEER_ADDRESS)
                             .setConnected(true)
                             .setLiveness(Liveness.LIVENESS_ALIVE)
                             .setMatchIndex(each == member ? 41 : 39)
                             .setIncarnation(0xF00D));
         }
-        cluster.added.forEach(
-                (added, standing) ->
-                        response.addMembers(
-                                described(added, standing).setPeerAddress("10.0.0.4:7201")));
-        response.addAllRemovedIds(cluster.removed);
+        response.mergeFrom(cluster.addedToStatus);
         cluster.statusesServed.incrementAndGet();
         observer.onNext(response.build());
         observer.onCompleted();
     }
 
-    private static Member.Builder described(String id, Standing standing) {
-        return Member.newBuilder().setId(id).setStanding(standing).setNext(standing);
-    }
-
-    private ChangeResponse changed() {
-        return ChangeResponse.newBuilder().setHeader(member.header(cluster.revision.get())).build();
+    private void accept(Message request, StreamObserver<ChangeResponse> response) {
+        cluster.lastChange = request;
+        var accepted = ChangeResponse.newBuilder().setHeader(member.header(cluster.revision.get()));
+        member.serve(true, response, accepted::build);
     }
 
     @Override
     public void addMembers(AddMembersRequest request, StreamObserver<ChangeResponse> response) {
-        Standing standing =
-                request.getAsLearners() ? Standing.STANDING_LEARNER : Standing.STANDING_VOTER;
-        member.serve(
-                true,
-                response,
-                () -> {
-                    for (NewMember added : request.getMembersList()) {
-                        cluster.added.put(added.getId(), standing);
-                    }
-                    return changed();
-                });
+        accept(request, response);
     }
 
     @Override
     public void removeMembers(
             RemoveMembersRequest request, StreamObserver<ChangeResponse> response) {
-        member.serve(
-                true,
-                response,
-                () -> {
-                    cluster.removed.addAll(request.getIdsList());
-                    cluster.added.keySet().removeAll(request.getIdsList());
-                    return changed();
-                });
+        accept(request, response);
     }
 
     @Override
     public void replaceMember(
             ReplaceMemberRequest request, StreamObserver<ChangeResponse> response) {
-        member.serve(
-                true,
-                response,
-                () -> {
-                    cluster.removed.add(request.getId());
-                    String replacement = request.getReplacement().getId();
-                    cluster.added.put(replacement, Standing.STANDING_VOTER);
-                    return changed();
-                });
+        accept(request, response);
     }
 
     @Override
     public void promoteMembers(
             PromoteMembersRequest request, StreamObserver<ChangeResponse> response) {
-        member.serve(
-                true,
-                response,
-                () -> {
-                    for (String id : request.getIdsList()) {
-                        cluster.added.put(id, Standing.STANDING_VOTER);
-                    }
-                    return changed();
-                });
+        accept(request, response);
     }
 
     @Override
     public void updateMembers(
             UpdateMembersRequest request, StreamObserver<ChangeResponse> response) {
-        member.serve(
-                true,
-                response,
-                () -> {
-                    for (NewMember moved : request.getMembersList()) {
-                        cluster.moved.put(moved.getId(), moved.getPeerAddress());
-                    }
-                    return changed();
-                });
+        accept(request, response);
     }
 
     @Override
     public void setWriteQuorum(
             SetWriteQuorumRequest request, StreamObserver<ChangeResponse> response) {
-        member.serve(
-                true,
-                response,
-                () -> {
-                    writeQuorum = request.getVoters();
-                    return changed();
-                });
+        accept(request, response);
     }
 
+    /** Names the requested member as the new leader, or else n2. */
     @Override
     public void transferLeadership(
             TransferLeadershipRequest request,
             StreamObserver<TransferLeadershipResponse> response) {
-        member.serve(
-                true,
-                response,
-                () -> {
-                    FakeMember transferee =
-                            cluster.members().stream()
-                                    .filter(each -> each.id().equals(request.getTo()))
-                                    .findFirst()
-                                    .orElse(cluster.member(2));
-                    cluster.elect(transferee);
-                    return TransferLeadershipResponse.newBuilder()
-                            .setHeader(member.header(cluster.revision.get()))
-                            .setLeader(transferee.id())
-                            .build();
-                });
+        String leader = request.getTo().isEmpty() ? "n2" : request.getTo();
+        var header = member.header(cluster.revision.get());
+        var transferred =
+                TransferLeadershipResponse.newBuilder().setHeader(header).setLeader(leader);
+        member.serve(true, response, transferred::build);
     }
 }

@@ -381,7 +381,7 @@ public final class FakeMember {
 
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
-            List<KeyValue> all = FakeSelection.of(request, cluster.map);
+            List<KeyValue> all = cluster.select(request);
             long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
             List<KeyValue> kvs = all.subList(0, (int) Math.min(all.size(), limit));
             for (int from = 0; from + pageKeys < kvs.size(); from += pageKeys) {

@@ -3,8 +3,8 @@ package io.quorate.fake;
 import com.google.protobuf.ByteString;
 
 import io.quorate.v1.Compare;
-import io.quorate.v1.KeyRange;
 import io.quorate.v1.KeyValue;
+import io.quorate.v1.Relation;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnDeleteResult;
 import io.quorate.v1.TxnOperation;
@@ -14,14 +14,13 @@ import io.quorate.v1.TxnPutResult;
 import io.quorate.v1.TxnReadResult;
 import io.quorate.v1.TxnResult;
 
-import java.util.Comparator;
 import java.util.List;
 
-/** Does one transaction on the map of a {@link FakeCluster}, as far as clients are tested by it. */
+/**
+ * Does one transaction on the map of a {@link FakeCluster}. It knows only tests of equality and
+ * operations on single keys, which is all that {@code kvctl verify} sends.
+ */
 final class FakeTxn {
-
-    private static final Comparator<ByteString> ORDER =
-            ByteString.unsignedLexicographicalComparator();
 
     private final FakeCluster cluster;
     private final long revision;
@@ -52,24 +51,18 @@ final class FakeTxn {
         return switch (operation.getOperationCase()) {
             case PUT -> result.setPut(put(operation.getPut())).build();
             case DELETE -> {
-                List<KeyValue> gone =
-                        operation.getDelete().hasRange()
-                                ? within(operation.getDelete().getRange())
-                                : one(operation.getDelete().getKey());
+                List<KeyValue> gone = one(operation.getDelete().getKey());
                 changed |= !gone.isEmpty();
                 for (KeyValue kv : gone) cluster.remove(kv.getKey(), revision);
                 yield result.setDelete(TxnDeleteResult.newBuilder().setDeleted(gone.size()))
                         .build();
             }
             case READ -> {
-                List<KeyValue> found =
-                        operation.getRead().hasRange()
-                                ? within(operation.getRead().getRange())
-                                : one(operation.getRead().getKey());
+                List<KeyValue> found = one(operation.getRead().getKey());
                 yield result.setRead(TxnReadResult.newBuilder().addAllKvs(found)).build();
             }
-            case TXN -> result.setTxn(take(operation.getTxn())).build();
-            case OPERATION_NOT_SET -> throw new IllegalArgumentException("no operation");
+            case TXN, OPERATION_NOT_SET ->
+                    throw new UnsupportedOperationException(operation.toString());
         };
     }
 
@@ -80,39 +73,20 @@ final class FakeTxn {
     }
 
     private List<KeyValue> one(ByteString key) {
+        if (key.isEmpty()) throw new UnsupportedOperationException("a range");
         KeyValue kv = cluster.map.get(key);
         return kv == null ? List.of() : List.of(kv);
     }
 
-    private List<KeyValue> within(KeyRange range) {
-        return cluster.map.tailMap(range.getStart()).values().stream()
-                .takeWhile(
-                        kv ->
-                                range.getEnd().isEmpty()
-                                        || ORDER.compare(kv.getKey(), range.getEnd()) < 0)
-                .toList();
-    }
-
     private boolean holds(Compare compare) {
+        if (compare.getRelation() != Relation.EQUAL)
+            throw new UnsupportedOperationException(compare.toString());
         KeyValue kv = cluster.map.getOrDefault(compare.getKey(), KeyValue.getDefaultInstance());
-        int order =
-                switch (compare.getOperandCase()) {
-                    case VALUE -> ORDER.compare(kv.getValue(), compare.getValue());
-                    case VERSION -> Long.compare(kv.getVersion(), compare.getVersion());
-                    case CREATE_REVISION ->
-                            Long.compare(kv.getCreateRevision(), compare.getCreateRevision());
-                    case MOD_REVISION ->
-                            Long.compare(kv.getModRevision(), compare.getModRevision());
-                    case LEASE -> Long.compare(kv.getLease(), compare.getLease());
-                    case OPERAND_NOT_SET -> throw new IllegalArgumentException("no operand");
-                };
-        return switch (compare.getRelation()) {
-            case EQUAL -> order == 0;
-            case NOT_EQUAL -> order != 0;
-            case LESS -> order < 0;
-            case GREATER -> order > 0;
-            case RELATION_UNSPECIFIED, UNRECOGNIZED ->
-                    throw new IllegalArgumentException("no relation");
+        return switch (compare.getOperandCase()) {
+            case VALUE -> kv.getValue().equals(compare.getValue());
+            case VERSION -> kv.getVersion() == compare.getVersion();
+            case MOD_REVISION -> kv.getModRevision() == compare.getModRevision();
+            default -> throw new UnsupportedOperationException(compare.toString());
         };
     }
 }

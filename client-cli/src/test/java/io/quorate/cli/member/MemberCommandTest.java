@@ -2,13 +2,24 @@ package io.quorate.cli.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.cli.KvctlRun;
 import io.quorate.fake.Behaviour;
 import io.quorate.fake.FakeCluster;
+import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ErrorReason;
+import io.quorate.v1.Member;
+import io.quorate.v1.NewMember;
 import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PromoteMembersRequest;
+import io.quorate.v1.RemoveMembersRequest;
+import io.quorate.v1.ReplaceMemberRequest;
+import io.quorate.v1.SetWriteQuorumRequest;
+import io.quorate.v1.Standing;
+import io.quorate.v1.StatusResponse;
+import io.quorate.v1.UpdateMembersRequest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +29,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code kvctl member} and {@code kvctl transfer-leader}, over real sockets. */
+/**
+ * What {@code kvctl member} and {@code kvctl transfer-leader} send, and what they print of scripted
+ * responses. MembershipIT changes the members of a real cluster.
+ */
 final class MemberCommandTest {
 
     private final FakeCluster cluster = new FakeCluster(3);
@@ -34,6 +48,25 @@ final class MemberCommandTest {
         return KvctlRun.kvctl(all.toArray(String[]::new));
     }
 
+    /** From now on each status also lists n4. */
+    private void listN4(Standing standing) {
+        var n4 =
+                Member.newBuilder()
+                        .setId("n4")
+                        .setPeerAddress("10.0.0.4:7201")
+                        .setStanding(standing)
+                        .setNext(standing);
+        cluster.addedToStatus = StatusResponse.newBuilder().addMembers(n4).build();
+    }
+
+    private <T> T sent(Class<T> request) {
+        return assertInstanceOf(request, cluster.lastChange);
+    }
+
+    private static List<String> words(List<NewMember> members) {
+        return members.stream().map(each -> each.getId() + "=" + each.getPeerAddress()).toList();
+    }
+
     @Test
     void theListShowsEachMembersRoleAndProgress() {
         KvctlRun list = kvctl("member", "list");
@@ -46,8 +79,7 @@ final class MemberCommandTest {
 
     @Test
     void scriptsGetTheColumnOfLivenessOnlyIfTheyAsk() {
-        KvctlRun add = kvctl("--timeout", "60s", "member", "add", "n4=10.0.0.4:7201");
-        assertEquals(0, add.code(), add.err());
+        listN4(Standing.STANDING_VOTER);
         assertTrue(kvctl("member", "list").out().endsWith(" 10.0.0.4:7201\n"));
         assertEquals(
                 List.of("LIVENESS", "alive", "alive", "alive", "unknown"),
@@ -76,7 +108,10 @@ final class MemberCommandTest {
         assertTrue(
                 add.out().contains("kvd --id n5" + join + " --peer-listen 10.0.0.5:7201"),
                 add.out());
-        assertTrue(kvctl("member", "list").out().contains("n5  voter"), add.out());
+        var request = sent(AddMembersRequest.class);
+        assertEquals(
+                List.of("n4=10.0.0.4:7201", "n5=10.0.0.5:7201"), words(request.getMembersList()));
+        assertFalse(request.getAsLearners());
     }
 
     /** Ctrl-C during --wait has the same effect: kvctl can then ask no member. */
@@ -102,9 +137,13 @@ final class MemberCommandTest {
     void aWriteQuorumIsSetAndShownWithWhatItCosts() {
         String cost = "writes need 2 voters and elections all but 1, and 2 lost disks may lose";
         assertTrue(kvctl("member", "write-quorum", "2").out().startsWith(cost));
+        assertEquals(2, sent(SetWriteQuorumRequest.class).getVoters());
+        cluster.addedToStatus = StatusResponse.newBuilder().setWriteQuorum(2).build();
         assertTrue(kvctl("member", "list").out().contains(cost));
         assertTrue(kvctl("member", "list", "-o", "json").out().contains("\"write_quorum\":2"));
         assertEquals(0, kvctl("member", "write-quorum", "majority").code());
+        assertEquals(0, sent(SetWriteQuorumRequest.class).getVoters());
+        cluster.addedToStatus = StatusResponse.getDefaultInstance();
         assertFalse(kvctl("member", "list").out().contains("quorum"));
         for (String bad : List.of("0", "1", "all", "99999999999"))
             assertEquals(2, kvctl("member", "write-quorum", bad).code(), bad);
@@ -114,11 +153,19 @@ final class MemberCommandTest {
     @Test
     void aLearnerIsAddedPromotedAndRemoved() {
         assertEquals(0, kvctl("member", "add", "--learner", "n4=10.0.0.4:7201").code());
+        assertEquals(
+                List.of("n4=10.0.0.4:7201"), words(sent(AddMembersRequest.class).getMembersList()));
+        assertTrue(sent(AddMembersRequest.class).getAsLearners());
+        listN4(Standing.STANDING_LEARNER);
         assertTrue(kvctl("member", "list").out().contains("n4  learner"));
         KvctlRun promoted = kvctl("member", "promote", "n4", "--wait");
         assertEquals("promoted n4; done\n", promoted.out());
+        assertEquals(List.of("n4"), sent(PromoteMembersRequest.class).getIdsList());
+        listN4(Standing.STANDING_VOTER);
         assertTrue(kvctl("member", "list").out().contains("n4  voter"));
         assertEquals("removed n4; done\n", kvctl("member", "remove", "n4", "--wait").out());
+        assertEquals(List.of("n4"), sent(RemoveMembersRequest.class).getIdsList());
+        cluster.addedToStatus = StatusResponse.newBuilder().addRemovedIds("n4").build();
         assertTrue(kvctl("member", "list", "-o", "json").out().contains("\"removed\":[\"n4\"]"));
     }
 
@@ -129,7 +176,9 @@ final class MemberCommandTest {
         assertTrue(
                 replaced.out().startsWith("{\"accepted\":true,\"over\":false,\"header\":"),
                 replaced.out());
-        assertTrue(kvctl("member", "list").out().contains("n4  voter"));
+        var request = sent(ReplaceMemberRequest.class);
+        assertEquals("n2", request.getId());
+        assertEquals(List.of("n4=10.0.0.4:7201"), words(List.of(request.getReplacement())));
     }
 
     @Test
@@ -137,8 +186,12 @@ final class MemberCommandTest {
         KvctlRun updated =
                 kvctl("member", "update", "n1=10.1.0.1:7201", "n3=10.1.0.3:7201", "--wait");
         assertEquals("updated n1, n3; done\n", updated.out(), updated.err());
+        assertEquals(
+                List.of("n1=10.1.0.1:7201", "n3=10.1.0.3:7201"),
+                words(sent(UpdateMembersRequest.class).getMembersList()));
+        listN4(Standing.STANDING_VOTER);
         String members = kvctl("member", "list", "-o", "json").out();
-        for (String address : List.of("10.1.0.1:7201", "127.0.0.1:7200", "10.1.0.3:7201")) {
+        for (String address : List.of("127.0.0.1:7200", "10.0.0.4:7201")) {
             assertTrue(members.contains("\"peer_address\":\"" + address + "\""), members);
         }
     }
