@@ -55,7 +55,7 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // A file has failed, but the output printed so far must still be written.
+                // The error is from a file, not standard output, so flush the output so far.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

@@ -147,7 +147,6 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         super(streams, interruption, clients);
     }
 
-    /** Runs kvctl as a process. */
     public static void main(String[] args) {
         var streams = Streams.ofProcess();
         var interruption = new Interruption(OutputPipe::awaitReaderGone);
@@ -241,7 +240,6 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         return all;
     }
 
-    /** The names of all subcommands. */
     static Set<String> commands() {
         return subcommands().keySet();
     }
@@ -272,7 +270,8 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
                 .optionListHeading("%n")
                 .commandListHeading("%nCommands:%n");
         if (command.getCommand() instanceof CommandGroup) {
-            // A command group lists no options. Each of its commands lists its own.
+            // The help of a command group, such as 'kvctl lease', omits the options. The help of
+            // each subcommand lists its own.
             var sections = new ArrayList<>(help.sectionKeys());
             sections.removeAll(List.of(SECTION_KEY_OPTION_LIST_HEADING, SECTION_KEY_OPTION_LIST));
             help.sectionKeys(sections);

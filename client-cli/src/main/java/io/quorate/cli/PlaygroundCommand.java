@@ -39,7 +39,7 @@ final class PlaygroundCommand extends KvctlCommand {
     /** The system property in which the launcher passes the distribution's directory. */
     private static final String HOME_PROPERTY = "quorate.home";
 
-    /** The wait for the script after Ctrl-C. The script kills a node that needs over 15 seconds. */
+    /** How long the script may take to exit after Ctrl-C. It kills a node after 15 seconds. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     @Unmatched private List<String> arguments;
@@ -54,7 +54,7 @@ final class PlaygroundCommand extends KvctlCommand {
         var command = new ArrayList<>(List.of(script.toString()));
         if (arguments != null) command.addAll(arguments);
         Process process = new ProcessBuilder(command).inheritIO().start();
-        // Ctrl-C reaches the script too, but SIGTERM reaches kvctl alone.
+        // Pass the signal on: Ctrl-C reaches the script anyway, but SIGTERM reaches only kvctl.
         interruption().onInterrupt(process::destroy, STOP_TIMEOUT);
         return process.onExit().join().exitValue();
     }

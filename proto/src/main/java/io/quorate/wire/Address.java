@@ -89,7 +89,6 @@ public record Address(String host, int port) {
         return new IllegalArgumentException("'" + shown + "' is not an address: " + why);
     }
 
-    /** Whether the host is an IPv6 address. */
     public boolean isSix() {
         return host.indexOf(':') >= 0;
     }
@@ -122,8 +121,8 @@ public record Address(String host, int port) {
     }
 
     /**
-     * One spelling for all spellings of an address, {@code localhost} included. Does not resolve
-     * names. A cluster's id is computed from it, so it must not change.
+     * The normalized text, equal for all spellings of one address, {@code localhost} included. Does
+     * no DNS lookup. A cluster's id is computed from this text, so its format must never change.
      */
     public String canonical() {
         return canonicalHost() + ":" + port;

@@ -30,7 +30,6 @@ public record AddressSyntax(HostKind kind, String host, String portText) {
         NAME
     }
 
-    /** The highest possible port. */
     public static final int PORT_MAX = 65_535;
 
     private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");

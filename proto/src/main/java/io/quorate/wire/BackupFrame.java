@@ -49,8 +49,8 @@ public final class BackupFrame {
     }
 
     /**
-     * Writes the header. If there are several groups, it includes a random name, which
-     * distinguishes backups that have the same state of group 1.
+     * Writes the header. A backup of several groups also gets a random id, so that two backups
+     * differ even if their snapshots of group 1 are equal.
      */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {
@@ -101,7 +101,6 @@ public final class BackupFrame {
         private final Errors errors;
         private final Optional<byte[]> groupList;
 
-        /** Reads the head. */
         public Reader(InputStream in, Errors errors) throws IOException {
             this.in = in;
             this.errors = errors;

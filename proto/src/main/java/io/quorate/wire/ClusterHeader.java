@@ -7,7 +7,6 @@ import java.util.HexFormat;
 /** The header of a call that names the cluster for which the request is meant. */
 public final class ClusterHeader {
 
-    /** The header's key in the call's metadata. */
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-cluster", Metadata.ASCII_STRING_MARSHALLER);
 

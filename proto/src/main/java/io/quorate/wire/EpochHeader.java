@@ -14,7 +14,7 @@ public final class EpochHeader {
 
     private EpochHeader() {}
 
-    /** Sets the header. Calls to a cluster in epoch 0, which was never recovered, have none. */
+    /** Sets the header, except for epoch 0, which means that the cluster was never recovered. */
     public static void addTo(Metadata headers, long epoch) {
         headers.discardAll(KEY);
         if (epoch > 0) headers.put(KEY, Long.toString(epoch));

@@ -70,9 +70,9 @@ final class PrivateKeys {
     }
 
     /**
-     * Wraps a PKCS#1 or SEC1 key as PKCS#8, the only format that the JDK reads. That prefixes the
-     * algorithm identifier (RFC 5208, section 5), which is copied from the public key (RFC 5280,
-     * section 4.1).
+     * Wraps a PKCS#1 or SEC1 key as PKCS#8, the only format that the JDK reads. PKCS#8 needs an
+     * algorithm identifier before the key (RFC 5208, section 5); it is copied from the public key
+     * (RFC 5280, section 4.1).
      */
     private static byte[] pkcs8(byte[] key, PublicKey pair) {
         byte[] info = pair.getEncoded();

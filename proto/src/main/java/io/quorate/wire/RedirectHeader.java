@@ -14,7 +14,6 @@ public final class RedirectHeader {
 
     private RedirectHeader() {}
 
-    /** Adds this header to the headers of a call. */
     public static void addTo(Metadata headers) {
         headers.put(KEY, "yes");
     }

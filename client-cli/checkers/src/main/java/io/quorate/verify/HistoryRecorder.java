@@ -55,7 +55,7 @@ public final class HistoryRecorder {
         operations.set(id, operations.get(id).ended(events++, nowNanos, outcome));
     }
 
-    /** Reserves a position in the order of all events, for an event that is no operation. */
+    /** Takes the next position in the history's event order, for an event such as a merge. */
     public synchronized long mark() {
         return events++;
     }

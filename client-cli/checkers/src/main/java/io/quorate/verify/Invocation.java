@@ -58,7 +58,7 @@ public sealed interface Invocation {
         }
     }
 
-    /** The steps of a transaction. Any other invocation is its own only step. */
+    /** The steps of a transaction. For any other invocation, a list of only that invocation. */
     default List<Invocation> steps() {
         return List.of(this);
     }

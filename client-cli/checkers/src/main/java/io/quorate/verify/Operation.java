@@ -120,7 +120,7 @@ public record Operation(
                 && !(response instanceof Response.Absent);
     }
 
-    /** The operation as it was known at an earlier event of the history. */
+    /** This operation as known at an earlier event: unknown if its response came later. */
     public Operation asOf(long event) {
         return completed <= event ? this : ended(event, endedNanos, new Outcome.Unknown());
     }

@@ -8,7 +8,7 @@ public sealed interface Response {
     /** The put, append or add was applied. */
     record Stored() implements Response {}
 
-    /** The condition of a conditional put did not hold; nothing is stored. */
+    /** The condition of a conditional put did not hold, so nothing was stored. */
     record NotStored() implements Response {}
 
     /**

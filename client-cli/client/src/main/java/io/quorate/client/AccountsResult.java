@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * The result of a committed change to users or roles.
  *
- * @param laggingKeyspaces the keyspaces whose groups had not stored the change after two seconds.
- *     The old permissions may still apply there, until the group has a leader that knows the change
+ * @param laggingKeyspaces the keyspaces whose consensus groups had not stored the change after two
+ *     seconds. The old permissions may apply in each until its group has a leader that knows the
+ *     change
  */
 public record AccountsResult(Header header, List<String> laggingKeyspaces) implements CallResult {}

@@ -8,7 +8,7 @@ import java.util.SortedMap;
  *
  * @param otherGroups only in the part of group 1: the other groups that the backup must include,
  *     each with the name of its keyspace
- * @param rings those of {@code otherGroups} that are the rings of quorum keyspaces
+ * @param rings the numbers in {@code otherGroups} that belong to quorum keyspaces
  */
 public record BackupPart(
         TakenSnapshot snapshot, SortedMap<Integer, String> otherGroups, Set<Integer> rings)

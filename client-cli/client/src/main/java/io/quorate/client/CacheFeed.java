@@ -32,10 +32,10 @@ final class CacheFeed {
     private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The reason that is logged when the cache reloads because its watch broke. A broken watch is
-     * never resumed, because the cluster may have silently reused the revisions of lost writes.
-     * That happens when one backup is restored twice, or when release 0.3.0 recovers from a lost
-     * majority. Both need a restart, which breaks all watches.
+     * The reason that is logged when the cache reloads because its watch broke. The cache never
+     * resumes a watch, because the cluster may have restarted meanwhile and reused the revisions of
+     * lost writes, which the client cannot detect. That happens when one backup is restored twice,
+     * or when release 0.3.0 recovers from a lost majority.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
 

@@ -174,8 +174,8 @@ record CallFactory(
                     if (pipeline.isEmpty() && leg.group().isRing()) return inRing.apply(leg);
                     return inGroup(leg, kind, verb, request, leg.ending(caller));
                 };
-        // Like writes, pipelined reads wait for the group lookup and the exactly-once registration,
-        // so that they overtake no write.
+        // Exactly-once writes wait until the client knows the group and has registered with it.
+        // Reads in a pipeline wait for that too, so that they do not overtake an earlier write.
         return isNumbered || pipeline.isPresent()
                 ? routed(RoutingMode.KNOWN, registrations, maker, caller)
                 : routed(RoutingMode.GUESSED, Optional.empty(), maker, caller);
@@ -209,8 +209,8 @@ record CallFactory(
     }
 
     /**
-     * Whether a request may share a stream with others. Results come in the order of the
-     * operations, so one that is large, or may wait at the server, would delay the others.
+     * Whether a request may be batched with others on one stream. A stream returns results in
+     * order, so a large request, or a read that may wait at the server, would delay the others.
      */
     static boolean mayShare(RequestOptions options, MessageLite request) {
         Consistency level = options.consistency();
@@ -219,7 +219,7 @@ record CallFactory(
         return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
     }
 
-    /** Prepares a request to the member at an address, about the options' group or else group 1. */
+    /** Prepares a request to one address, for the group set in the options or else group 1. */
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> askOne(
             String address, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         HostPort.parse(address);
@@ -245,13 +245,13 @@ record CallFactory(
         return lookedUp(RoutingMode.KNOWN, Optional.empty(), maker, caller::failed);
     }
 
-    /** Prepares a unary request that names its keyspace. */
+    /** Prepares a unary request that contains its keyspace's name, so its group may be guessed. */
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> request(
             CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         return request(RoutingMode.GUESSED, kind, method, request, reader);
     }
 
-    /** Prepares a unary request, which is neither batched nor numbered. */
+    /** Prepares a unary request that is sent alone, without an exactly-once sequence number. */
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> request(
             RoutingMode mode,
             CallKind kind,
@@ -320,7 +320,10 @@ record CallFactory(
         return new ResponseDecoder<>(reader, metrics.<T>counting(method, completion));
     }
 
-    /** As {@link #lookedUp}, but creates the call at once if nothing has to be looked up. */
+    /**
+     * Creates a call to the keyspace's group. Skips the step on the event loop if the options name
+     * group 1 and no exactly-once registration is missing; otherwise see {@link #lookedUp}.
+     */
     LoopTask routed(
             RoutingMode mode,
             Optional<GroupRegistrations> with,

@@ -81,9 +81,10 @@ final class CallFutures {
     }
 
     /**
-     * Converts the result of a future into something that must be released if nobody takes it.
+     * Converts a future's result into a resource, such as a held lock.
      *
-     * @param unwanted gets the converted result if the returned future has ended before it came
+     * @param unwanted releases the resource if the returned future was already cancelled or
+     *     completed
      */
     static <S, T> CompletableFuture<T> converted(
             CompletableFuture<S> source, Function<S, T> convert, Consumer<T> unwanted) {

@@ -3,18 +3,18 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * How a membership change, or stopping some members, would affect the keyspaces. The result was
- * true a moment ago, and reserves nothing.
+ * How a membership change, or stopping some members, would affect the keyspaces. The check takes no
+ * lock, so the result may soon be outdated.
  *
- * @param impacts one for each group and ring, ascending by number
+ * @param impacts one for each consensus group and quorum keyspace, ascending by group number
  */
 public record CheckResult(Header header, List<Impact> impacts) implements CallResult {
 
     /**
-     * The result for one group or ring.
+     * The result for one consensus group or quorum keyspace.
      *
-     * @param keyspace its name; empty for group 1, which stands for all its keyspaces
-     * @param reason human-readable text, worded to follow the keyspace's name
+     * @param keyspace its name; empty for group 1, whose result covers all keyspaces in that group
+     * @param reason the predicate of a sentence about the keyspace, to print after its name
      */
     public record Impact(int group, String keyspace, boolean safe, String reason) {}
 

@@ -119,8 +119,8 @@ public final class ClusterChanges {
     }
 
     /**
-     * Gives members new peer addresses, as one change. Members of a release without this request
-     * refuse it. Client addresses are not part of it: each member announces its own.
+     * Gives members new peer addresses, as one change. Older releases do not support this. Client
+     * addresses are not changed here: each member announces its own.
      *
      * @param addresses each member's id, and host:port where its peers reach it from now on
      */

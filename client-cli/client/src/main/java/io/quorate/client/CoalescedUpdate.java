@@ -9,12 +9,13 @@ public sealed interface CoalescedUpdate {
     record Changed(WatchUpdate update) implements CoalescedUpdate {}
 
     /**
-     * A page of the state of all watched keys at one revision, in key order. The state replaces
-     * changes that a compaction removed, and everything that the watch delivered before. A key that
-     * is on none of the pages does not exist at that revision. All later updates are newer.
+     * One page of a full read of the watched keys at one revision, in key order. The watch sends
+     * such a read when a compaction has removed changes that it needed. Together the pages replace
+     * all earlier updates: a key that is on none of them does not exist. All later updates are
+     * newer.
      *
      * @param node the id of the member that served the page
-     * @param first whether it is the first page; a partly delivered state may start over
+     * @param first whether it is the first page; the read may start over before its last page
      * @param last whether it is the last page
      */
     record State(String node, long revision, List<KeyValue> kvs, boolean first, boolean last)

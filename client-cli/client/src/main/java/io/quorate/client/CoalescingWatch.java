@@ -64,7 +64,10 @@ public final class CoalescingWatch implements AutoCloseable {
         }
     }
 
-    /** Whether the needed changes are compacted, or another cluster answers, as after a restore. */
+    /**
+     * Whether a watch that failed for this reason must read all keys again: the changes that it
+     * needs are compacted, or another cluster answers, as after a restore.
+     */
     static boolean isStateNew(Reason why) {
         return why == Reason.COMPACTED || why == Reason.WRONG_CLUSTER;
     }

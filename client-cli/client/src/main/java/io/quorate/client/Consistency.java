@@ -84,8 +84,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * The level {@link #session}: a read sees at least what a session has seen. In a response, the
-     * token already includes that response.
+     * The level {@link #session}: a read sees at least what a session has seen. In a response
+     * header, the token is the session's updated one, which covers that response too.
      *
      * @param guarantees the guarantees that the read asked for
      */
@@ -106,8 +106,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * The level {@link #bounded}: a read is at most this stale. In a response it is the bound that
-     * was met, which may be zero.
+     * The level {@link #bounded}: a read is at most this stale. In a response header, {@code
+     * staleness} is the bound that the read actually met, which may be zero.
      */
     record Bounded(Duration staleness) implements Consistency {
 

@@ -3,7 +3,8 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * The digests of the members' states after one log entry.
+ * The result of a corruption check: each member's digest of its state, taken after it applied the
+ * same log entry.
  *
  * @param index the index of that entry; 0 if the members have not compared their states yet
  * @param members the report of each member

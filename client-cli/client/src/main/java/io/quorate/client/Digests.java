@@ -10,7 +10,7 @@ import io.quorate.v1.MemberDigest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Compares the members' states by their digests after the same log entry. */
+/** Detects corruption by comparing digests of the members' states at the same log index. */
 public final class Digests {
 
     private final KvClient client;

@@ -34,8 +34,8 @@ public final class HeldLease implements AutoCloseable {
 
     /** Completes with the reason as soon as the lease may have expired, unless it was released. */
     public synchronized CompletableFuture<KvException> lost() {
-        // Return the previous future again if nobody waits on it: each takes memory until the lease
-        // ends, and users may call this in a loop.
+        // Reuse the future from the last call of this method if nobody waits on it. Each new future
+        // takes memory until the lease ends, and users may call this in a loop.
         boolean isUnused = lost.filter(last -> !last.isDone() && !last.isAwaited()).isPresent();
         if (!isUnused) {
             lost = Optional.of(UserFuture.of(client.core, lease.lost().copy(), taker));

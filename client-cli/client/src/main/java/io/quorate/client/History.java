@@ -39,10 +39,10 @@ public final class History {
     }
 
     /**
-     * Raises the group's revision to at least the given one, before keys are imported from another
-     * store. It changes no key. A watch or a read at a skipped revision fails with {@code
-     * COMPACTED}, so that a client of the other store reads again. The caller needs permission to
-     * write at least one key.
+     * Raises the group's revision to at least the given one, and changes no key. Use it before
+     * importing keys from another store, such as etcd. A watch or a read at a skipped revision
+     * fails with {@code COMPACTED}, which makes clients that still hold that store's revisions
+     * reload. The caller needs permission to write at least one key.
      *
      * @param revision 1 to 2^32
      * @return the group's newest revision

@@ -25,7 +25,10 @@ final class KeyContextCache {
 
     private final Map<Place, Known> contexts = new LinkedHashMap<>();
 
-    /** Cached keys that a later range read returned, so that their contexts may be outdated. */
+    /**
+     * The cached keys that a range read has returned since their context was cached. The session
+     * may have seen values that the cached context does not cover.
+     */
     private final Set<Place> shownSince = new HashSet<>();
 
     synchronized KeyContext of(String keyspace, Bytes key) {
@@ -54,7 +57,10 @@ final class KeyContextCache {
         shownSince.remove(gone);
     }
 
-    /** Drops a context that belongs to an earlier keyspace of the same name. */
+    /**
+     * Drops a key's cached context unless it came from the keyspace's current group. If not, the
+     * keyspace has been deleted and recreated, and the context is invalid.
+     */
     private synchronized void removeUnlessIn(Optional<Integer> group, Place place) {
         Known known = contexts.get(place);
         if (known != null && !group.equals(Optional.of(known.ring()))) remove(place);
@@ -68,9 +74,10 @@ final class KeyContextCache {
     }
 
     /**
-     * Records the context of a call's response before the caller gets it.
+     * Wraps a call's completion, so that the response's causal context is cached before the caller
+     * gets the result.
      *
-     * @param group tells on the event loop where the keyspace lives now, if the client knows that
+     * @param group returns the keyspace's current group, if known; called on the event loop
      */
     <T extends CallResult> Completion<T> recording(
             String keyspace, Bytes key, Supplier<Optional<Integer>> group, Completion<T> caller) {

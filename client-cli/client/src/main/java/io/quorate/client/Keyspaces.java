@@ -88,10 +88,10 @@ public final class Keyspaces {
     }
 
     /**
-     * Creates a leaderless keyspace on the given members. {@link #alter} moves it later.
+     * Creates a leaderless keyspace on the given members. {@link #alter} can move it later.
      *
-     * @param replicas the ids of voting members, as many as the settings have copies, if they name
-     *     that number; empty: the cluster chooses
+     * @param replicas the ids of the voting members that hold the replicas; empty: the cluster
+     *     chooses. If the settings give a number of copies, the list must be that long
      * @throws DoneException if the keyspace was created, but no member served it in time
      */
     public KeyspaceResult createQuorum(
@@ -104,14 +104,15 @@ public final class Keyspaces {
                         .addAllReplicas(replicas)
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
-        // An older server ignores the data type, so undo the creation if the type is wrong.
+        // An older server ignores a request for counters or sets, and creates a plain quorum
+        // keyspace. Delete that again.
         Optional<Ring> ring = made.keyspace().ring();
         if (ring.isPresent() && ring.get().conflict() != settings.conflict()) {
             delete(name);
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "this cluster's release has no counters or sets");
         }
-        // An older leader also ignores the replicas.
+        // An older leader ignores the requested replicas, so undo the creation if they differ.
         List<String> placed = ring.map(Ring::replicas).orElse(replicas);
         if (!replicas.isEmpty() && !Set.copyOf(placed).equals(Set.copyOf(replicas))) {
             delete(name);
@@ -178,7 +179,10 @@ public final class Keyspaces {
         return described(RoutingMode.BY_DIRECTORY, name).await();
     }
 
-    /** Prepares to describe the client's own keyspace, at its cached group if there is one. */
+    /**
+     * Prepares a request that describes the client's own keyspace. It goes to the keyspace's group
+     * if the client has cached that, and otherwise to group 1.
+     */
     PreparedCall<KeyspaceResult> describeOwn() {
         return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));
     }
@@ -196,9 +200,9 @@ public final class Keyspaces {
     }
 
     /**
-     * Changes the limits of a quorum keyspace and starts to change its ring, while it keeps
-     * serving. The change is complete when {@link #describe} shows a ring whose version is at least
-     * that in this result, and whose {@code target} (the pending settings) is empty.
+     * Changes the limits of a quorum keyspace, and starts to change its replicas, R or W. The
+     * keyspace keeps serving. The change is complete when {@link #describe} shows a {@link Ring}
+     * with an empty {@code target}, and with at least the {@code version} in this result.
      */
     public KeyspaceResult alter(String name, KeyspaceLimits limits, RingAlteration ring) {
         var request =

@@ -157,8 +157,9 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // After a restore, a session that the caller supplied reads again to get the server's
-        // error. The cache's own session is reset instead.
+        // The response is from another cluster or epoch than the session, as after a restore. Read
+        // again through a caller's session, so that the server rejects its token. The cache's own
+        // session is reset instead.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -166,9 +167,9 @@ public final class KvCache implements AutoCloseable {
     }
 
     /**
-     * Reads from the cluster at the oldest revision that meets both the staleness bound and the
-     * session's guarantees. Reading the newest would move the session ahead of the cache, so its
-     * next read would miss the cache too.
+     * Serves a cache miss from the cluster, at the oldest revision that meets both the staleness
+     * bound and the session's guarantees. A read of the newest revision would move the session
+     * ahead of the cache, so its next read would miss too.
      */
     private <T extends CallResult> Optional<T> readAtFloor(Header fresh, Function<Kv, T> read) {
         OptionalLong floor = session.floorOf(fresh);
@@ -190,8 +191,8 @@ public final class KvCache implements AutoCloseable {
     }
 
     /**
-     * Whether a result is empty only because it was read at a revision from before the keyspace was
-     * recreated.
+     * Whether a read found nothing because its revision is older than the keyspace, which was
+     * deleted and recreated since.
      */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =

@@ -295,7 +295,8 @@ public final class KvClient implements Kv, AutoCloseable {
         try {
             calls.reach(RoutingMode.KNOWN, enrolled).await();
         } catch (KvException why) {
-            // Tolerate a missing keyspace: it may be created later, and the first write registers.
+            // A missing keyspace is no error: it may be created later, and the client then
+            // registers at its first write.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
         }
         return new KvClient(calls.with(options, enrolled), heldLeases, true);
@@ -339,10 +340,10 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * Keeps the keys with a prefix in memory. Returns when the cluster has confirmed the keyspace,
-     * and loads them in the background. Close the cache after use.
+     * Keeps the keys with a prefix in memory. Returns once the cluster has confirmed that the
+     * keyspace exists, and loads the keys in the background. Close the cache after use.
      *
-     * @param staleness a read shows every write that was acknowledged longer ago; at least 500 ms
+     * @param staleness the most by which a read may lag behind acknowledged writes; at least 500 ms
      * @param bytesMax how much memory the keys may take
      * @throws KvException if the keyspace does not exist, is a quorum keyspace, or does not answer
      */
@@ -399,25 +400,28 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * A view of this client for another keyspace, as {@link #with} makes it. The keyspace must
-     * exist when a call is made. Leases, history and digests are those of the keyspace's group.
+     * A view of this client for another keyspace, which shares its connections (see {@link #with}).
+     * The keyspace must exist when a call is made. Calls for leases, compaction and digests go to
+     * the keyspace's consensus group.
      */
     public KvClient keyspace(String name) {
         return with(options.withKeyspace(name));
     }
 
     /**
-     * A view of this client for one group, as {@link #with} makes it: status, leader, leases,
-     * history and digests are that group's. To work with keys, use {@link #keyspace} instead.
+     * A view of this client whose calls for status, leader, leases, compaction and digests go to
+     * one consensus group. It shares this client's connections (see {@link #with}). To work with
+     * keys, use {@link #keyspace} instead.
      */
     public KvClient inGroup(int group) {
         return with(options.withGroup(group));
     }
 
     /**
-     * The same client for one member, as {@link #with} makes it. Only that member answers the calls
-     * that name an address, such as {@link #statusAsync} and those of {@link #snapshotsOf}. If it
-     * is not at that address, the client reaches it through its endpoints.
+     * A view of this client that is bound to one member, for calls that take an address, such as
+     * {@link #statusAsync} and those of {@link #snapshotsOf}. Only that member answers them. If it
+     * is not at the given address, the client reaches it through the other endpoints. The view
+     * shares this client's connections, as with {@link #with}.
      *
      * @throws IllegalArgumentException if the id is empty
      */
@@ -616,8 +620,9 @@ public final class KvClient implements Kv, AutoCloseable {
         }
 
         /**
-         * Takes the TLS and the credentials of another client. If that one has signed in by the
-         * time of {@link #build}, the new one begins with its token, and waits for no sign-in.
+         * Copies the TLS settings and the credentials of another client. If that client has signed
+         * in when {@link #build} is called, the new client reuses its auth token instead of signing
+         * in.
          */
         public Builder securityOf(KvClient other) {
             tls = other.core.settings.tls();

@@ -86,7 +86,7 @@ public abstract sealed class KvException extends RuntimeException
         return facts;
     }
 
-    /** The revision that contains an operation that was done, if the server named one. */
+    /** If the operation took effect despite the error, the revision that the server reported. */
     Optional<Floors.Place> receipt() {
         return receipt == null ? Optional.empty() : receipt; // null: deserialised
     }

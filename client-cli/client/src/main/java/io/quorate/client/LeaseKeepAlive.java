@@ -82,7 +82,7 @@ final class LeaseKeepAlive {
                         });
     }
 
-    /** Starts the keep-alive. If the grant was slow and little time may be left, renews first. */
+    /** Starts the keep-alive. Renews at once if the grant took a third of the TTL or more. */
     private CompletableFuture<LeaseKeepAlive> begun(long sentNanos) {
         long nowNanos = SuspendAwareClock.TIME.nanos();
         if (nowNanos - sentNanos < ttlNanos / RENEWALS_PER_TTL) {
@@ -138,7 +138,6 @@ final class LeaseKeepAlive {
         client.schedule(ttlNanos / RENEWALS_PER_TTL, this::renew);
     }
 
-    /** Renews the lease now. */
     void renew() {
         if (isReleased) return;
         long sentNanos = SuspendAwareClock.TIME.nanos();
@@ -179,7 +178,7 @@ final class LeaseKeepAlive {
         lost.complete(lost(why));
     }
 
-    /** Reports the lease as lost and revokes it, as when the lock that it held is gone. */
+    /** Reports the lease as lost and revokes it. Used when the lock on this lease is gone. */
     void giveUp(String why) {
         if (isReleased) return;
         lose(why);

@@ -22,8 +22,8 @@ public final class Limits {
     public static final int TXN_LIST_MAX = 128;
 
     /**
-     * The lowest id of the internal leases that implement per-key times to live. No grant or put
-     * may use an id from here up.
+     * The lowest id of the internal leases that implement per-key times to live. A grant or a put
+     * must not use this id or a higher one.
      */
     public static final long OWN_LEASE_MIN = 1L << 62;
 

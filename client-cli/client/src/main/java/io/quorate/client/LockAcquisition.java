@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Acquires one lock: grants a lease, takes a place in the queue that lasts as long as the lease,
- * and waits until that place is the first. A lost call is repeated at the current leader, and the
- * place stays where it is. Thread-safe.
+ * Acquires one lock: grants a lease, joins the lock's queue with an entry attached to that lease,
+ * and waits until the entry is first. A request that gets no response is retried at the current
+ * leader, and the entry keeps its position. Thread-safe.
  */
 final class LockAcquisition {
 
@@ -201,8 +201,9 @@ final class LockAcquisition {
     }
 
     /**
-     * Whether the lock's lease may have been granted by the wrong group. A lease request names no
-     * keyspace, so group 1 grants it even if the keyspace has been recreated in another group.
+     * Whether the lock request may have failed because its lease is in the wrong group. The client
+     * may still have cached group 1 for a keyspace that was recreated in another group. Group 1
+     * then grants the lease, as that request names no keyspace, but refuses the lock.
      */
     private boolean isLeaseMisplaced(Throwable failure) {
         return createRevision == 0
@@ -221,7 +222,10 @@ final class LockAcquisition {
         return endsNanos.isPresent() && endsNanos.get() - System.nanoTime() <= 0;
     }
 
-    /** Retries after a transient failure, if the lease and so the queue entry certainly exist. */
+    /**
+     * Handles a failed lock request. Retries a transient failure while the lease is certainly
+     * valid, because the client's entry in the lock's queue lasts as long as the lease.
+     */
     private void refused(Throwable failure) {
         boolean mayPass = failure instanceof KvException why && why.reason().mayPass();
         boolean goesOn = mayPass && lease.orElseThrow().isValid() && !client.isClosed();

@@ -22,8 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The snapshots of one member. Reads go to the member that took the last snapshot, also if the
- * address is a balancer's. Thread-safe. Made by {@link KvClient#snapshotsOf}.
+ * Takes and downloads snapshots of one member. Downloads go to the member that took the last
+ * snapshot, even if the address is a load balancer's. Thread-safe. Made by {@link
+ * KvClient#snapshotsOf}.
  */
 public final class MemberSnapshots {
 
@@ -42,7 +43,7 @@ public final class MemberSnapshots {
 
     /**
      * Takes a snapshot of the state that the member has applied. Fails with {@code UNSUPPORTED} if
-     * that would leave out other groups; {@link #takePart} does not.
+     * the cluster has more groups than the snapshot would contain; use {@link #takePart} then.
      */
     public CompletableFuture<TakenSnapshot> take() {
         var request = TakeSnapshotRequest.getDefaultInstance();
@@ -86,8 +87,8 @@ public final class MemberSnapshots {
                         .withBackupQuorum(1)
                         .withConsistency(Consistency.session(seen, EnumSet.allOf(Guarantee.class)));
         var context = alone.inRing(System.nanoTime() + alone.timeoutNanos());
-        // Probe with a read of an arbitrary key: a replica checks the session's token against all
-        // its data, not only that key.
+        // Any key will do for this probe: to serve a session read, a replica checks that it has all
+        // writes in the session's token, not only those of the key.
         var request = Requests.get(context, Bytes.utf8("any"));
         var read =
                 client.calls.askOne(address, KvGrpc.getGetMethod(), request, QuorumWire::siblings);

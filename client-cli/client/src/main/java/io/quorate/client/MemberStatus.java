@@ -200,7 +200,7 @@ public record MemberStatus(
         SETTLED,
         /** New voters receive the log. They vote once they have caught up. */
         CATCHING_UP,
-        /** Decisions need a majority of the old voters and one of the new voters. */
+        /** Joint consensus: decisions need a majority of both the old and the new voters. */
         JOINT,
         /** The member named a phase that this client does not know, or none. */
         OTHER

@@ -44,7 +44,10 @@ public final class Pipeline implements AutoCloseable {
     /** The most bytes of keys and values that one operation may count for. */
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
-    /** The most failed futures that {@link #close} checks. Later ones mostly fail alike. */
+    /**
+     * The most failed operations to remember for {@link #close}, which throws the first failure
+     * that nobody has observed. Later ones mostly have the same cause.
+     */
     private static final int FAILURES_MAX = 1_000;
 
     private final ClientContext core;
@@ -57,8 +60,8 @@ public final class Pipeline implements AutoCloseable {
     private final Semaphore bytes = new Semaphore(UNANSWERED_BYTES_MAX, true);
 
     /**
-     * With exactly-once, a pipeline uses only half of the registration's window of unanswered
-     * writes, so that the client can make other writes too.
+     * Creates a pipeline. An exactly-once client may have only a limited number of unanswered
+     * writes. A pipeline uses at most half of them, so that the client can make other writes too.
      */
     Pipeline(CallFactory client) {
         this.core = client.core();

@@ -6,9 +6,9 @@ import java.util.List;
  * What the replicas of a quorum keyspace did for a call.
  *
  * @param replicas the replicas that answered the read, or have the write on disk
- * @param hints other members that keep the write for a replica
+ * @param hints the members that store the write as a hinted handoff for a replica
  * @param context the causal context for the key's next write; none for a range
- * @param writes human-readable ids: of this write, or for a get, of the write behind each value
+ * @param writes human-readable write ids: for a write its own, for a get that of each value
  * @param values how many values the key has: in a get, or at the replica that took a write
  */
 public record QuorumReceipt(

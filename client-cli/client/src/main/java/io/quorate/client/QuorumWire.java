@@ -12,7 +12,6 @@ import io.quorate.v1.UpdateResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** Translates the messages of quorum keyspaces. */
 final class QuorumWire {
 
     private QuorumWire() {}

@@ -3,8 +3,8 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * A whole range.
+ * All results of a range read.
  *
- * @param more whether the range holds more keys than the limit let through
+ * @param more whether the query's limit cut off further keys
  */
 public record RangeResult(Header header, List<KeyValue> kvs, boolean more) implements CallResult {}

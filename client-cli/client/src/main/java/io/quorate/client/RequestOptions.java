@@ -126,9 +126,9 @@ public final class RequestOptions {
     }
 
     /**
-     * A copy for a backup's reads from R replicas of a quorum keyspace. Such a read adds to the
-     * session's token exactly the writes that those replicas have. {@link MemberSnapshots#holds}
-     * can then check whether one replica has them all.
+     * A copy of these options for a backup, which reads from {@code r} replicas of a quorum
+     * keyspace. Such a read adds exactly the writes that those replicas have to the session's
+     * token. {@link MemberSnapshots#holds} can then check whether one replica has them all.
      */
     public RequestOptions withBackupQuorum(int r) {
         var unconfirmed = QuorumWire.options(QuorumOptions.DEFAULT.withR(r).withBackgroundRepair());
@@ -155,7 +155,10 @@ public final class RequestOptions {
         return timeout.toNanos();
     }
 
-    /** The level of reads. If none was set, a quorum keyspace reads R replicas instead. */
+    /**
+     * The consistency level of reads; linearizable if none was set. Without a set level, a quorum
+     * keyspace does a quorum read of R replicas instead.
+     */
     public Consistency consistency() {
         return consistency.orElse(Consistency.LINEARIZABLE);
     }
@@ -185,7 +188,7 @@ public final class RequestOptions {
                 : group;
     }
 
-    /** The group of calls that do not concern the keyspace. */
+    /** The group that these options name, or else group 1. For calls that have no keyspace. */
     int groupOrFirst() {
         return group.orElse(Groups.FIRST);
     }
@@ -204,8 +207,8 @@ public final class RequestOptions {
     }
 
     /**
-     * The request context for a quorum keyspace. The member gets half the remaining time, so that
-     * its response, which tells a write's outcome, arrives before the client times out.
+     * The request context for a quorum keyspace. The member's timeout is half the call's remaining
+     * time, so that the client learns a write's outcome before its own timeout.
      */
     RequestContext inRing(long deadlineNanos) {
         var asked = context.toBuilder();

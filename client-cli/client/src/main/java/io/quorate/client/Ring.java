@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicas of a quorum keyspace.
+ * The replicas and settings of a quorum keyspace.
  *
  * @param r the default read quorum
  * @param w the default write quorum
@@ -13,11 +13,11 @@ import java.util.Optional;
  * @param joining the replicas that are still fetching the keys
  * @param leaving former replicas that are still transferring their keys
  * @param conflicts how many keys have several values on the member that answered
- * @param awaited while a replica joins or leaves: the replicas that the member cannot reach, and
- *     that the ring waits for
- * @param version grows with each change of the ring; 0 from an older release
- * @param target the goal of an alteration in progress. The numbers above are then those of its
- *     current step
+ * @param awaited the unreachable replicas that hold up a join or a leave, as the answering member
+ *     sees it
+ * @param version grows with each change of the replicas or settings; 0 from an older release
+ * @param target the final settings of a change in progress; the other fields then show its current
+ *     step
  */
 public record Ring(
         int copies,

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A change of a quorum keyspace. An empty number stays as it is, and an R or W that is a majority
- * stays a majority.
+ * A change of a quorum keyspace's replica count, R, W or replicas. An empty field keeps its
+ * setting; an R or W that was set to "majority" then follows the new replica count.
  *
  * @param replicas the voting members that should hold the copies; none: the cluster chooses
  */

@@ -52,8 +52,8 @@ final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
     }
 
     /**
-     * Whether enough of the call's timeout is left (three quarters) to join a batch, whose response
-     * may take half the timeout.
+     * Whether the call may join a batch. It needs three quarters of its timeout left, because a
+     * batch's response may take half the timeout.
      */
     private boolean hasTimeForOthers() {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;

@@ -7,9 +7,9 @@ import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.v1.DeleteRequest;
 
 /**
- * A delete in a quorum keyspace. Without a causal context, it fetches one first and then deletes
- * with it. Otherwise a delayed delete could remove values written after its caller gave up. Runs on
- * the client's event loop.
+ * A delete in a quorum keyspace. If the caller gave no causal context, it fetches the key's context
+ * first, and then deletes with it. A delete without a context could be delayed, and then remove
+ * values that were written after its caller gave up. Runs on the client's event loop.
  */
 final class RingDelete extends CallerTask implements Completion<DeleteResult> {
 
@@ -63,8 +63,9 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
     }
 
     /**
-     * Reports the count found by the read that preceded the delete, unless it is 0: the replica
-     * that took the delete may not have had the value yet.
+     * Takes the count of deleted keys from the request that fetched the causal context, if that
+     * found the key. The delete's own count may be 0 because its replica did not have the value
+     * yet.
      */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);

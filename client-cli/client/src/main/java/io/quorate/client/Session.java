@@ -155,8 +155,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * The lowest revision at which a cache keeps this session's guarantees. Empty if the session
-     * has seen the keyspace in another cluster, epoch or group.
+     * The lowest revision that a cache must have reached to serve this session's reads. Empty if
+     * the cache's keys come from another cluster, epoch or group than the session has seen.
      */
     OptionalLong floorOf(Header cached) {
         int group = groups.getOrDefault(keyspaceName(), cached.group());
@@ -196,8 +196,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges in the session token from a quorum keyspace's response. The client cannot compute it,
-     * because only the member knows which writes the response depends on.
+     * Merges the token in a quorum keyspace's response into the session's token. The client cannot
+     * compute that token, because only the member knows which writes the response depends on.
      */
     private void inRing(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
@@ -206,9 +206,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges a response's floors (lower bounds for later reads) into the session's. As in {@link
-     * Floors#afterRead}, an earlier epoch changes nothing, and another cluster or a later epoch
-     * begins a new session.
+     * Merges the lower bounds for later reads (floors) in a response into the session's own.
+     * Ignores a response from an earlier epoch. One from another cluster or a later epoch replaces
+     * the session's floors, as in {@link Floors#afterRead}.
      */
     private static Floors following(Floors mine, Floors answered) {
         if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;
@@ -249,8 +249,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * Drops deleted groups from the session's token, if the response's token no longer has them. A
-     * member removes them only from a token that has reached its size limit.
+     * Drops deleted groups from the session's token: those that the request's token had and the
+     * response's token lacks. A member removes them only once a token has reached its size limit.
      */
     private void forgetEnded(Floors sent, Header header) {
         if (sent.rings().size() + sent.groups().size() < Floors.VECTORS_MAX) return;

@@ -28,7 +28,7 @@ public final class Standby {
         DOWN,
         /** The member is waiting for the promotion of its site. */
         FROZEN,
-        /** The member was left out of a promotion, and serves only eventual reads. */
+        /** The member serves only eventual reads: a site was promoted without it. */
         FENCED
     }
 
@@ -54,9 +54,10 @@ public final class Standby {
     /**
      * The sites, as one member sees them.
      *
-     * @param timeout the standby timeout; empty if it is off
-     * @param fence why that member serves only eventual reads, worded to follow its name; empty if
-     *     it is not fenced
+     * @param timeout how long members keep serving without hearing from a majority of each site;
+     *     empty if there is no limit
+     * @param fence if that member is fenced (serves only eventual reads), the reason, to print
+     *     after its name
      * @param isSwitchingOver whether a group has not completed the last switchover yet
      * @param haveLeaders whether that member knows a leader in every group
      * @param quorumKeyspaces the quorum keyspaces, which have no standby
@@ -98,9 +99,10 @@ public final class Standby {
             implements CallResult {}
 
     /**
-     * A promotion, and where it truncates each history.
+     * The result of promoting a standby site, with the revision after which each keyspace's writes
+     * are lost.
      *
-     * @param lastRevisions the last surviving revision of each keyspace in the promotion's lags;
+     * @param lastRevisions the last surviving revision of each keyspace in {@link Promotion#lags};
      *     empty below cluster version 9
      */
     public record PromotionReport(Promotion promotion, Map<String, Long> lastRevisions)

@@ -33,7 +33,7 @@ public final class Token {
         this.bytes = floors.isNone() ? ByteString.EMPTY : encode(floors);
     }
 
-    /** The token of a session with these floors, the highest revisions read and written. */
+    /** The token of a session that has read and written up to these revisions. */
     public static Token of(Floors floors) {
         return floors.isNone() ? NONE : new Token(floors);
     }

@@ -60,7 +60,7 @@ public final class Transaction {
                 keyspace, name -> new Accesses(new LinkedHashMap<>(), new LinkedHashMap<>()));
     }
 
-    /** The value of a key: what this transaction has written, or else what it found first. */
+    /** A key's value: this transaction's own write, or else the result of its first read. */
     public Optional<Bytes> get(Bytes key) {
         if (own().writes().containsKey(key)) return own().writes().get(key);
         return own().reads()
@@ -103,8 +103,8 @@ public final class Transaction {
     }
 
     /**
-     * Whether all the function's reads came from one state of the store. If not, the inconsistency
-     * may have made the function throw, so it is rerun.
+     * Whether the reads of a function that threw were consistent with each other. If not, that may
+     * have caused the exception, so the function is run again.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());

@@ -25,12 +25,12 @@ public final class Transactions {
     }
 
     /**
-     * A transaction that is not complete.
+     * A transaction across groups that is not complete.
      *
-     * @param id the group of its coordinator, a hyphen, and a number
-     * @param groups those that have a part, ascending
-     * @param waitsFor the groups that have to take its next step
-     * @param age for how long the member has known it
+     * @param id the number of its coordinating group, a hyphen, and a number
+     * @param groups the participating groups, ascending
+     * @param waitsFor the groups that must act before it can proceed
+     * @param age how long the answering member has known of it
      */
     public record Open(
             String id, Stage stage, List<Integer> groups, List<Integer> waitsFor, Duration age) {}

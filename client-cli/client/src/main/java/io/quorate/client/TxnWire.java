@@ -143,7 +143,7 @@ final class TxnWire {
                     new TxnResult.Read(
                             Wire.keyValues(each.getRead().getKvsList()), each.getRead().getMore());
             case TXN -> branch(each.getTxn());
-            // A newer server's operation, which this client cannot have asked for.
+            // A newer server has returned a kind of result that this client does not know.
             case RESULT_NOT_SET ->
                     throw new IllegalStateException("an operation's result is of no known kind");
         };

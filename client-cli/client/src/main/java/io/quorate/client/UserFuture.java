@@ -11,10 +11,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * The future that users get. It follows a source future, which the event loop completes. An
- * executor then completes this future and runs its stages, so none of them runs on the event loop.
- * A thread that waits for the future or reads its state uses the source, and does not depend on the
- * executor.
+ * The future that users get. It wraps a source future, which the event loop completes. This future
+ * is then completed on an executor, so that the user's stages never run on the event loop. Blocking
+ * waits and state checks use the source directly, so they work even if the executor is busy.
  */
 final class UserFuture<T> extends CompletableFuture<T> {
 
@@ -121,9 +120,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
                 });
     }
 
-    /**
-     * A shared future for waiting threads. It succeeds as soon as this one or its source is done.
-     */
+    /** The future for blocking waits. It succeeds as soon as this future or its source is done. */
     private synchronized CompletableFuture<Object> either() {
         if (core.loop.isOnLoop()) {
             throw new IllegalStateException("the client's event loop would wait for itself");

@@ -43,7 +43,8 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         void updated(WatchUpdate update);
 
         /**
-         * Called when a stream breaks, other than for an expired token. The watch may still resume.
+         * Called when the watch's stream breaks, unless the cause is an expired auth token. The
+         * watch may still resume.
          */
         default void interrupted() {}
 
@@ -70,7 +71,10 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private String node = "";
     private boolean hasBegun;
 
-    /** A revision at which the keyspace existed. One created after it is a different keyspace. */
+    /**
+     * A revision at which the watched keyspace existed. If a response shows a later creation
+     * revision, the keyspace has been recreated.
+     */
     private long existedAt;
 
     /** A watch with a client's options. */
@@ -78,7 +82,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         return of(client, query, sink, Long.MAX_VALUE);
     }
 
-    /** A watch of the changes after a read, which ends if the keyspace is no longer the same. */
+    /** Watches from just after a read's revision. Fails if the keyspace was recreated since. */
     static RoutedCall<WatchCall> after(Header read, KvClient client, WatchQuery query, Sink sink) {
         WatchQuery later = query.from(read.revision() + 1);
         return of(client.inGroup(read.group()), later, sink, read.revision());
@@ -174,7 +178,8 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         } else if (effect instanceof WatchEffect.Fail<KeyChange> fail) {
             core.watches.remove(this);
             core.callEnded();
-            // Never reroute an established watch: it ends with its keyspace, even if recreated.
+            // Try another group only if the watch has not begun. A running watch ends when its
+            // keyspace is deleted, even if another group now has a keyspace of that name.
             if (hasBegun || !leg.reroutes(fail.failure()))
                 sink.ended(KvException.of(fail.failure()));
         } else {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A command that changes users or roles. */
 abstract class AccountsCommand extends Subcommand {
 
     /** Prints the result of the change. The text says what was done. */

@@ -6,7 +6,6 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Grant;
 import io.quorate.client.Keys;
 
-/** Formats the grants of a role as text and as JSON. */
 final class GrantFormatter {
 
     private GrantFormatter() {}

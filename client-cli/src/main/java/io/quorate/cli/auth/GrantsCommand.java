@@ -56,7 +56,6 @@ abstract class GrantsCommand extends AccountsCommand {
         return report(result, lines.toString());
     }
 
-    /** The grants that the command line names. */
     final List<Grant> grants() {
         List<Right> named =
                 Arrays.stream(rights.split(",", -1)).map(this::right).distinct().toList();

@@ -46,7 +46,6 @@ import java.util.List;
         })
 public final class UserCommand extends CommandGroup {
 
-    /** A command whose first argument names a user. */
     abstract static class OfUser extends AccountsCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
         String user;

@@ -52,8 +52,9 @@ final class Backup {
     }
 
     /**
-     * For each attempt at a backup, how long cross-group transactions may be paused. The pause must
-     * last while a member flushes its store for the snapshot, but not while it hashes the files.
+     * How long each successive attempt at a backup may pause cross-group transactions. The pause
+     * must cover the time in which a member flushes its store for the snapshot. It need not cover
+     * the hashing of the files.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -165,9 +166,9 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // If the same mismatch recurs although all open transactions had finished, it is
-            // permanent: a recovery from a lost majority has kept some transactions in only some of
-            // their groups.
+            // If the snapshots disagree in the same way twice although no transaction was open,
+            // retrying cannot help. The cluster itself then has transactions in only some of their
+            // groups, after a recovery from a lost majority.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
@@ -233,8 +234,8 @@ final class Backup {
     }
 
     /**
-     * Takes a group's snapshot, unless the group was deleted. Waits for a leader election, unless
-     * an earlier group had no leader either.
+     * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
+     * an election, unless that wait has already failed for an earlier group.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

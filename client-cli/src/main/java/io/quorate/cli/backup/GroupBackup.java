@@ -27,11 +27,13 @@ import java.util.function.Predicate;
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
-     * Takes a snapshot at a member that has the confirmed revision, preferably the leader. If there
-     * is none, uses the first endpoint that answered, or else any member that has applied entries.
+     * Takes a snapshot at a member that has applied the revision {@code acknowledged}, preferably
+     * the leader. If there is none, uses the first endpoint that answered, or else any member that
+     * has applied entries.
      *
-     * @param acknowledged a revision that a majority has confirmed
-     * @param atOnce how many snapshots share the member's disk
+     * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
+     *     confirmed one
+     * @param atOnce how many snapshots are taken at once; the timeout is multiplied by it
      * @throws IOException if no member that answers has applied any entry
      */
     HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
@@ -93,8 +95,8 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
     }
 
     /**
-     * The error if no member has applied its log. The backup would look like an empty keyspace,
-     * although the log may have all keys.
+     * The error to throw if no member has applied any log entry. A snapshot would then show an
+     * empty keyspace, although the unapplied log may hold all its keys.
      */
     private IOException onlyInTheLog() {
         return new IOException(

@@ -83,8 +83,9 @@ final class GroupSnapshots implements AutoCloseable {
     }
 
     /**
-     * The pairs of groups whose cross-group transactions differ. Deleted groups are ignored. A
-     * group that is newer than group 1's snapshot counts as having no transactions.
+     * The pairs of groups whose snapshots disagree on their shared cross-group transactions.
+     * Deleted groups are ignored. A group created after group 1's snapshot is not in the backup,
+     * and counts as having no transactions.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

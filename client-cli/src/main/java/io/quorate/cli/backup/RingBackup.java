@@ -24,9 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the replica from which to back up a quorum keyspace. A session first reads all keys from
- * enough replicas to overlap every write quorum. A replica that can then serve this session alone
- * has all those writes.
+ * Chooses the replica from which to back up a quorum keyspace. It first reads all keys in a
+ * session, from enough replicas to overlap every write quorum. The session's token then covers all
+ * acknowledged writes. A replica that can serve a read with that token by itself has them all.
  */
 final class RingBackup {
 
@@ -87,8 +87,8 @@ final class RingBackup {
     }
 
     /**
-     * A session token that covers all writes made with the keyspace's write quorum W, and weaker
-     * writes too if all replicas answer.
+     * Reads all keys, and returns a session token that covers all writes made with the keyspace's
+     * write quorum W. If all replicas answer, it also covers writes made with a smaller W.
      */
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
@@ -98,8 +98,9 @@ final class RingBackup {
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         Optional<Token> ofAll = readAll(ring.replicas().size(), forAll);
-        // If that fails, read only enough replicas to overlap every write quorum. That is unsafe
-        // while the keyspace is being altered: writes made with the old W may be on fewer replicas.
+        // If the read of all replicas failed, read only enough to overlap every write quorum. That
+        // is unsafe while the keyspace is being altered: writes made with the old W may be on fewer
+        // replicas.
         if (ofAll.isPresent() || ring.target().isPresent()) return ofAll;
         return readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout);
     }

@@ -176,7 +176,8 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Prints why writes may be missing, except with JSON, where standard error must be one line.
+     * Prints why the backup may lack acknowledged writes. Skipped with JSON output, where standard
+     * error must hold only one line.
      */
     private void printDoubts(Backup backup) {
         if (wantsJson()) return;
@@ -214,7 +215,8 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Summarizes a backup. The totals cover all groups; revision and entry are those of group 1.
+     * Summarizes a backup. The file totals cover all groups; the revision and the log position are
+     * those of group 1.
      */
     private String report(
             SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {

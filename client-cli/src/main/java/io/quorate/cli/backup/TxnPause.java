@@ -27,8 +27,8 @@ final class TxnPause implements AutoCloseable {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(4);
 
     /**
-     * The timeout of a request to pause a group's cross-group transactions. A group that takes
-     * longer has no leader, so it starts none anyway.
+     * The timeout of a request to pause a group's cross-group transactions. A group that does not
+     * answer in this time has no leader, so it cannot start a transaction anyway.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 

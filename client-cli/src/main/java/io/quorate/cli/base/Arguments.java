@@ -36,7 +36,7 @@ public final class Arguments {
 
     static String[] exact(String[] args, Path commandLine) {
         try {
-            // Each word ends with a zero byte, so the last part of the split is no word.
+            // Each argument ends with a zero byte, so the split leaves an empty last part.
             String[] parts = Files.readString(commandLine, ISO_8859_1).split("\0", -1);
             int words = parts.length - 1;
             if (words < args.length) return args;

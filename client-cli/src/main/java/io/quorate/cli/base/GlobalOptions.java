@@ -207,8 +207,9 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        // If the command line names only a certificate, take no password or API key from the
-        // environment or a context: the member would use that instead of the certificate.
+        // If the command line gives a user's certificate and no other login, ignore passwords and
+        // API keys from the environment or a context. The member would prefer them to the
+        // certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)

@@ -52,7 +52,10 @@ public final class Interruption {
         interrupt();
     }
 
-    /** The exit code of a cancelled command that only prints, such as {@code kvctl watch}. */
+    /**
+     * The exit code of a cancelled command that only prints, such as {@code kvctl watch}: success
+     * after Ctrl-C, and a stream error if the reader of its output has exited.
+     */
     public synchronized int exitCodeOfPrinting() {
         return isUnread ? ExitCode.BROKEN_STREAM : ExitCode.DONE;
     }
@@ -69,7 +72,6 @@ public final class Interruption {
         if (isInterrupted()) end.run();
     }
 
-    /** Whether Ctrl-C was pressed. */
     public synchronized boolean isInterrupted() {
         return requested.getCount() == 0;
     }

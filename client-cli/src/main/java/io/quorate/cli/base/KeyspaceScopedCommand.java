@@ -12,7 +12,7 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
         return SharedOption.ofRequests(SharedOption.KEYSPACE);
     }
 
-    /** Whether the command line names the keyspace, and not only a variable or a context. */
+    /** Whether {@code --keyspace} was typed, and not taken from the environment or a context. */
     public final boolean namesKeyspace() {
         return isGiven("--keyspace");
     }

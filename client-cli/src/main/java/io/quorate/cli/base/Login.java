@@ -39,8 +39,8 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Adds the environment's password file to a named context's login, but only if it is for the
-     * same user. Any other secret in the environment is assumed to be for another cluster.
+     * Completes a login from the contexts file with the environment's password file, if that is for
+     * the same user. Any other secret in the environment is assumed to be for another cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

@@ -113,7 +113,7 @@ public final class RingWrites {
         forEach(keys, key -> written(() -> store.delete(key)).deleted());
     }
 
-    /** Changes keys concurrently. A failure cancels no running call, so all outcomes are known. */
+    /** Changes keys concurrently. After a failure, running calls finish, but no new ones start. */
     private void forEach(Collection<Bytes> keys, Predicate<Bytes> changes) {
         var _ = ConcurrentCalls.call(keys, key -> failure.get() == null && attempt(key, changes));
         if (failure.get() != null) throw failure.get();
@@ -141,8 +141,8 @@ public final class RingWrites {
     }
 
     /**
-     * Retries a throttled call as long as other calls succeed. All calls share the user's rate
-     * limit, so this call has only lost the race for it.
+     * Makes a call, and retries it after OVERLOADED if another call has succeeded meanwhile. The
+     * concurrent calls share the user's rate limit, so this one may get its turn next.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

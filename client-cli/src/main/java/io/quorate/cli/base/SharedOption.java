@@ -16,9 +16,9 @@ import java.util.TreeSet;
  * The options that all commands inherit. A command refuses those that it does not use: if 'delete
  * --revision 2 k' ignored the revision, it would delete the current value.
  *
- * <p>Never refused are environment variables, options before 'shell', the options that name the
- * cluster and the user, {@code --timeout}, and {@code -o} before the command's name. Scripts set
- * these for all their commands, and ignoring them does no harm.
+ * <p>Some are accepted even if unused, because scripts set them for all commands and ignoring them
+ * does no harm: values from environment variables, options before 'shell', the options that name
+ * the cluster and the user, {@code --timeout}, and {@code -o} before the command's name.
  */
 public enum SharedOption {
     // Every request uses the options from ENDPOINTS to OUTPUT.

@@ -43,7 +43,6 @@ public abstract class Subcommand extends KvctlCommand {
         return Transport.NIO;
     }
 
-    /** How the command's requests are batched. */
     protected Batching batching() {
         return Batching.BY_LOAD;
     }

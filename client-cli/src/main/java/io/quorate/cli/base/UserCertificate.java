@@ -18,8 +18,8 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that is not a node's. Any other certificate may be a
-     * user's, because members can take the user from the common name.
+     * Whether the directory has a certificate that may identify a user. That is any certificate but
+     * a node's, because members can take the user's name from its common name.
      */
     static boolean isIn(Path directory) {
         try {

@@ -67,7 +67,6 @@ public final class KvTarget {
         return value;
     }
 
-    /** A target whose requests are puts. */
     public Target puts() {
         return new Requests() {
             @Override

@@ -50,10 +50,9 @@ record CertificateAuthority(Credential own) {
     private static final int SERIAL_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** A certificate with its private key. */
     record Credential(X509Certificate certificate, PrivateKey key) {}
 
-    /** Creates a CA. Its name has a random part, to tell an old and a new CA apart in one file. */
+    /** Creates a CA. Its name has a random part, to tell old and new CAs apart in a rotation. */
     static Credential selfSigned(String cluster) throws IOException, GeneralSecurityException {
         KeyPair keys = newKeys();
         X500Name name = name(cluster, "Quorate CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));

@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 /** The node or user that a certificate names. Parsing throws {@link IllegalArgumentException}. */
 sealed interface Subject {
 
-    /** The node and cluster names that kvd accepts, except all dots, as in the directory "..". */
+    /**
+     * Valid node and cluster names: those that kvd accepts, except names of only dots. A name is
+     * used as a directory, so ".." would be unsafe.
+     */
     Pattern NAME = Pattern.compile("(?!\\.+$)[a-zA-Z0-9._-]{1,64}");
 
     String name();

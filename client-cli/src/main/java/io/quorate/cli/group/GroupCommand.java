@@ -39,7 +39,6 @@ import java.util.List;
         })
 public final class GroupCommand extends CommandGroup {
 
-    /** A subcommand whose first argument names a group. */
     abstract static class OfGroup extends Subcommand {
 
         @Parameters(

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.StringJoiner;
 
-/** Formats the description of a keyspace as text and as JSON. */
 final class KeyspaceFormatter {
 
     private KeyspaceFormatter() {}

@@ -4,7 +4,6 @@ import io.quorate.cli.base.Subcommand;
 
 import picocli.CommandLine.Parameters;
 
-/** A command whose argument names a keyspace. */
 abstract class NamedKeyspaceCommand extends Subcommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")

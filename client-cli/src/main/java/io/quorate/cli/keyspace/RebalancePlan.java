@@ -55,8 +55,9 @@ final class RebalancePlan {
     }
 
     /**
-     * Moves one replica, from as full a member to as empty a one as possible. Returns false if no
-     * move improves the spread over the zones or, without {@code isForZones}, the balance.
+     * Moves one replica, preferably from the member with the most replicas to that with the fewest.
+     * With {@code isForZones} the move must improve the spread over the zones; otherwise it must
+     * even out the members' replica counts. Returns false if there is no such move.
      */
     private boolean moveOne(Collection<SortedSet<String>> rings, boolean isForZones) {
         List<String> emptiestFirst =

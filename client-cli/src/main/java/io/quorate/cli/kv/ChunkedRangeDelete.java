@@ -27,7 +27,6 @@ final class ChunkedRangeDelete {
         this.end = range.end();
     }
 
-    /** How many keys are deleted so far. */
     long count() {
         return count.get();
     }

@@ -141,8 +141,9 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     /**
-     * Deletes keys of a quorum keyspace. The function does the deletes, and returns the header of a
-     * read for the JSON output.
+     * Deletes keys of a quorum keyspace, and prints the result.
+     *
+     * @param deletes does the deletes, and returns a response header for the JSON output
      */
     private int deleteInRing(Kv store, Ring ring, Function<RingWrites, Header> deletes)
             throws IOException {

@@ -123,8 +123,8 @@ public final class GetCommand extends KvCommand {
     }
 
     /**
-     * Whether the values are a set's elements rather than conflicting siblings. The sign is that a
-     * response for a set lists no write ids.
+     * Whether the values are a set's elements rather than conflicting siblings. A response for a
+     * set is recognized by its empty list of write ids.
      */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();

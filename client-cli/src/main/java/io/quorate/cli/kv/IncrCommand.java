@@ -120,8 +120,9 @@ public final class IncrCommand extends WriteCommand {
     }
 
     /**
-     * The transaction that stores the sum if the key is unchanged. Empty if less than a second of
-     * the key's TTL is left: a put would extend the TTL, and a busy counter would never expire.
+     * The transaction that stores the sum if the key is unchanged, and keeps its remaining TTL.
+     * Empty if less than the minimum TTL of a second is left: a put would then extend the TTL, and
+     * a busy counter would never expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
         Bytes name = bytes(key);

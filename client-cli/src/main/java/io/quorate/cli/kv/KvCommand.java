@@ -49,8 +49,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Finds the ring (replicas and settings) of a quorum keyspace, after it has refused a request
-     * that only consensus keyspaces support.
+     * Handles a refusal that may mean that the keyspace is a quorum keyspace, which lacks some
+     * requests. If so, returns the keyspace's replicas and settings.
      *
      * @throws KvException the refusal itself, if it has another cause
      */

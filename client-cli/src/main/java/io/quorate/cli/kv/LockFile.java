@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one process at a time read a file and replace it. The process locks a second file beside it,
- * because the replaced file would be a new, unlocked one. When done, it unlinks the lock file and
- * writes a mark into it: a process that had already opened the lock file sees the mark and tries
- * again. A lock file that a killed process leaves behind does not count as a lock.
+ * Lets one process at a time read a file and replace it. The lock is on a second file beside it,
+ * because replacing a file would drop a lock on that file. On release, the holder deletes the lock
+ * file and writes a marker byte into it. A waiting process that had already opened it sees the
+ * marker, and opens a new one. A lock file left by a killed process blocks nobody.
  */
 final class LockFile implements AutoCloseable {
 

@@ -66,7 +66,7 @@ final class PairFile {
         }
     }
 
-    /** Warnings about lines that are valid but probably unintended: the first line of each kind. */
+    /** Warnings about valid but probably unintended lines. Each kind is reported only once. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         var unseen = EnumSet.allOf(PairWarning.class);

@@ -10,7 +10,6 @@ import picocli.CommandLine.Option;
 /** The options of {@code kvctl range} that sort the keys, and filter them by revision. */
 public final class RangeOptions {
 
-    /** The values of {@code --sort-by}. */
     public enum By {
         key(SortBy.KEY),
         version(SortBy.VERSION),
@@ -25,7 +24,6 @@ public final class RangeOptions {
         }
     }
 
-    /** The values of {@code --order}. */
     public enum Order {
         asc(Direction.ASCENDING),
         desc(Direction.DESCENDING);

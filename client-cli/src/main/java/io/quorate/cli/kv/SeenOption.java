@@ -25,8 +25,8 @@ final class SeenOption {
         public KeyContext convert(String text) {
             try {
                 KeyContext seen = KeyContext.parse(text);
-                // Refuse an empty causal context: no response contains one, and a delete with it
-                // would remove all values.
+                // Refuse an empty causal context. No response contains one, so it must be a
+                // mistake, and a delete with it would remove all values of the key.
                 if (seen.equals(KeyContext.NONE)) throw mangled();
                 return seen;
             } catch (IllegalArgumentException unreadable) {

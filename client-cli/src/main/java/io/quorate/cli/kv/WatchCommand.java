@@ -114,7 +114,7 @@ public final class WatchCommand extends Subcommand {
                             + " 3.")
     private Optional<Long> count;
 
-    /** How many changes are still to be shown. */
+    /** How many more changes to print before the command ends. */
     private long missing = Long.MAX_VALUE;
 
     @Override

@@ -47,7 +47,6 @@ import java.util.Locale;
         })
 public final class LeaseCommand extends CommandGroup {
 
-    /** A command whose argument names a lease. */
     abstract static class OfLease extends KeyspaceScopedCommand {
 
         @Parameters(
@@ -121,14 +120,15 @@ public final class LeaseCommand extends CommandGroup {
                 long sentNanos = System.nanoTime();
                 try {
                     LeaseResult lease = leases.keep(id);
-                    // Stay in this group: in a recreated keyspace the id means another lease.
+                    // Send later renewals to the same consensus group. If the keyspace is recreated
+                    // in another group, the same id may name a different lease there.
                     leases = client.inGroup(lease.header().group()).leases();
                     show(lease);
                     streams.flush();
                     validUntil = sentNanos + lease.ttl().toNanos();
                     pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
                 } catch (KvException why) {
-                    // Retry while the lease is valid, to survive an election, for example.
+                    // Retry until the lease expires, so that it survives a leader election.
                     boolean lasts = System.nanoTime() - validUntil < 0;
                     boolean isGone =
                             why.reason() == Reason.LEASE_NOT_FOUND

@@ -69,8 +69,9 @@ public final class CompactCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * The client for group 1. It is a usage error if the environment or a context names a keyspace
-     * of another group: the user may mean that group, and a compaction cannot be undone.
+     * The client for group 1, used when the command line has no {@code --keyspace}. Throws a usage
+     * error if the environment or a context names a keyspace of another group: the user may mean
+     * that group, and a compaction cannot be undone.
      */
     private KvClient inFirstGroup(KvClient client) {
         String keyspace = globals().keyspace();

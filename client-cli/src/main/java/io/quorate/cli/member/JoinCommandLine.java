@@ -27,8 +27,8 @@ final class JoinCommandLine {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The site of a node without {@code --site}. Recovery with {@code --sole-survivor} records it
-     * even in a cluster that has no other sites.
+     * The site name of a node started without {@code --site}. Even a cluster that uses no sites
+     * reports this name after a recovery with {@code --sole-survivor}.
      */
     private static final String DEFAULT_SITE = "default";
 
@@ -54,9 +54,9 @@ final class JoinCommandLine {
     }
 
     /**
-     * The {@code --site} flag; empty if the members name no sites. Without the flag, the node would
-     * form a site of its own. If the cluster has a standby timeout, losing that one node would then
-     * stop the cluster.
+     * The {@code --site} flag for a new node; empty if the cluster uses no sites. Without the flag,
+     * the node would form a site of its own. With {@code --standby-timeout}, members stop unless a
+     * majority of each site answers, so losing that one node would stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";
@@ -65,7 +65,8 @@ final class JoinCommandLine {
     }
 
     /**
-     * The client port: at the same offset from the peer port as on other members, or the next free.
+     * Chooses a new node's client port: its peer port plus the offset that an existing member has
+     * between the two ports. If that port is taken, the next free one.
      */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =

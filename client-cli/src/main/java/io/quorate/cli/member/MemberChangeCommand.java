@@ -35,7 +35,6 @@ abstract class MemberChangeCommand extends Subcommand {
                             + " code is 3.")
     private boolean waits;
 
-    /** Sends the request for the membership change. */
     abstract CompletableFuture<ChangeResult> request(KvClient client);
 
     /** What the command did, as a sentence without a full stop. */
@@ -97,10 +96,10 @@ abstract class MemberChangeCommand extends Subcommand {
     }
 
     /**
-     * The commands that start the new nodes, one per line. Empty if no member answers, as after
-     * Ctrl-C, although the cluster has accepted the change.
+     * The kvd command lines that start the new nodes, one per line. Empty if the cluster's status
+     * cannot be read, as after Ctrl-C; the membership change is accepted all the same.
      *
-     * @param site finds the site of the new nodes, if the cluster has any
+     * @param site selects the site of the new nodes, if the cluster has sites
      */
     final String joinCommands(
             KvClient client, Map<String, String> addresses, Predicate<Standby.Site> site) {

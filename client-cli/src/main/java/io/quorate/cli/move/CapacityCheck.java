@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * Checks in an import's dry run whether all keys fit the keyspace's limits. An imported key may
- * overwrite an existing one, so the exact check takes memory for each key. It is needed only if the
- * existing and imported keys, simply added up, exceed a limit.
+ * overwrite an existing one, so this check keeps the size of every key in memory. It therefore runs
+ * only if the existing and imported totals, simply added up, exceed a limit.
  */
 final class CapacityCheck {
 

@@ -38,7 +38,10 @@ final class ClusterTtlLookup implements TtlLookup {
         }
     }
 
-    /** The TTL for a lease that was not found: it has expired, or it may be another user's. */
+    /**
+     * The TTL for a lease that was not found. If this user can see all leases, it has expired.
+     * Otherwise it may be another user's, so its TTL is unknown.
+     */
     @Override
     public KeyTtl ofHiddenLease(long lease) {
         return seesAllLeases() ? new KeyTtl.Left(0, "") : new KeyTtl.Unknown(Long.toString(lease));

@@ -40,8 +40,8 @@ final class ExportFile implements Closeable {
             if (channel.tryLock() == null) {
                 throw new MoveException(Why.FILE_EXISTS, "another export is writing " + part);
             }
-            // Check again: the previous lock holder may have renamed the open file to its final
-            // name.
+            // Check again, now with the lock, that the final file does not exist. Another export
+            // may have just finished, and renamed the file that was opened here.
             checkNameIsFree();
         } catch (IOException | MoveException failed) {
             channel.close();
@@ -53,7 +53,6 @@ final class ExportFile implements Closeable {
         return Path.of(file + ".part");
     }
 
-    /** Writes an export from its beginning. */
     void write(Export export) throws IOException {
         if (channel.size() > 0) {
             throw new MoveException(

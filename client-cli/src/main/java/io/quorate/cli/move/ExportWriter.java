@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/** Writes the lines of an export. */
 final class ExportWriter {
 
     private final JsonGenerator json;

@@ -32,7 +32,7 @@ final class Import {
     /** How often to save the checkpoint. A killed import repeats about this much work. */
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The highest revision to which a cluster lets its revision counter be advanced. */
+    /** The highest value to which an import may raise the cluster's revision. */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     private final ImportPolicy policy;
@@ -117,8 +117,8 @@ final class Import {
     }
 
     /**
-     * Rereads the source entries that earlier runs have stored, to find the sets that they began.
-     * Later lines for those sets must add to them, not replace them.
+     * On a resumed import, rereads the entries that earlier runs stored, to learn which sets they
+     * have already written to. Later entries for those sets must add elements, not replace the set.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());
@@ -180,8 +180,9 @@ final class Import {
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Skip to twice etcd's revision as a safety margin: etcd may go on taking writes to
-            // other keys for a while, so its clients may see higher revisions.
+            // Advance to twice etcd's revision as a safety margin. etcd may keep taking writes to
+            // other keys after the dump, so its clients may hold higher revisions than the dump
+            // shows.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

@@ -113,7 +113,7 @@ final class ImportBatcher {
                 .toList();
     }
 
-    /** Stores a batch. Halves it if it replaces too many bytes, or if one of its leases expired. */
+    /** Stores a batch. Retries it in halves if it is too large, or if a lease has expired. */
     private void store(List<Entry> batch) {
         try {
             put(batch.stream().filter(entry -> outcome(entry) == KeyOutcome.STORED).toList());

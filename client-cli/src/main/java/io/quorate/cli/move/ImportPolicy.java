@@ -20,7 +20,10 @@ record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
 
     private static final int ELEMENT_BYTES_MAX = 1 << 20;
 
-    /** The byte limit for a key's values in a quorum keyspace, divided among its replicas. */
+    /**
+     * A quorum keyspace's limit on the total bytes of a key's values. One value may have this many
+     * bytes divided by the number of replicas.
+     */
     private static final int SIBLING_BYTES_MAX = 6 << 20;
 
     /** The shortest time to live that a cluster accepts for a key. */

@@ -41,7 +41,6 @@ final class ImportStats {
         return counts.getOrDefault(outcome, 0L);
     }
 
-    /** The reasons for which keys were refused. */
     List<KeyOutcome> refusals() {
         return Arrays.stream(KeyOutcome.values())
                 .filter(outcome -> outcome.isRefusal() && count(outcome) > 0)

@@ -40,8 +40,8 @@ final class KeyCursor implements AutoCloseable {
     }
 
     private void requestRest() {
-        // Start at the last key itself: the successor of a maximum-length key is too long to
-        // request.
+        // Start at the last key read, not after it. The next possible key is one byte longer, and
+        // may exceed the size limit for range bounds.
         Bytes start = lastKey.isEmpty() ? prefix : lastKey;
         pages = client.pages(RangeQuery.between(start, prefix.prefixEnd()));
         hasAdvanced = false;

@@ -2,7 +2,6 @@ package io.quorate.cli.move;
 
 import io.quorate.client.Limits;
 
-/** What an import does with a key. */
 enum KeyOutcome {
     STORED("stored"),
     EXPIRED("the time to live is over"),

@@ -74,7 +74,7 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
     /**
      * Reports a failure, and returns the exit code.
      *
-     * @param outcome unknown if the cluster has, or may have, a part of the keys
+     * @param outcome UNKNOWN if the command may have changed some keys before it failed
      * @param state how far the command came, and what to do now
      */
     final int failed(Exception failure, Outcome outcome, String state) {
@@ -100,8 +100,8 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // An unknown outcome counts as UNREACHABLE. It comes from a query for a lease's TTL,
-            // which goes through the log like a write but changes nothing.
+            // Use the exit code UNREACHABLE for an unknown outcome. The failed request can be a
+            // query for a lease's TTL, which goes through the log like a write but changes no key.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

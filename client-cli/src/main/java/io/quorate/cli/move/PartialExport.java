@@ -19,8 +19,8 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * The valid beginning of an interrupted export file. After it, a killed kvctl leaves half a line,
- * and a power cut may leave zeros.
+ * The valid beginning of an interrupted export file. The rest may be half a line if kvctl was
+ * killed, or zeros after a power cut.
  *
  * @param bytes the length of the valid beginning: the header line and the complete keys
  */

@@ -87,9 +87,9 @@ final class Rewind {
     }
 
     /**
-     * Reads all differences before the first write, because the rewind's own writes may trigger a
-     * compaction of the revision that it restores. Changes that free space come first, so that a
-     * keyspace at its limit can be rewound.
+     * Runs the rewind. Reads all differences before the first write, because its own writes may
+     * trigger a compaction of the revision that it restores. Writes that free space come first, so
+     * that a keyspace at its size limit can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
         try (var freeing = new RewindPlan(temporaryDirectory);
@@ -115,7 +115,10 @@ final class Rewind {
         return !isDry && (mayHaveChangedMore || count(Action.PUT) + count(Action.DELETE) > 0);
     }
 
-    /** Adds a write to one of the plans for each key that differs. A dry run only reports it. */
+    /**
+     * Plans a write for each key that differs between the two revisions: in {@code growing} if the
+     * write needs more space, else in {@code freeing}. A dry run only reports the key.
+     */
     private void compare(RewindPlan freeing, RewindPlan growing) throws IOException {
         try (var then = keysAt(span.to());
                 var now = keysAt(span.from())) {

@@ -23,7 +23,6 @@ public final class ErrorMessages {
         return why.reason() == Reason.UNAUTHENTICATED || why.reason() == Reason.PERMISSION_DENIED;
     }
 
-    /** The exit code of a failure. */
     public static int exitCode(KvException why) {
         return switch (why.outcome()) {
             case DONE -> ExitCode.DONE;
@@ -56,7 +55,6 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), Outcome.UNKNOWN, done, why.leader());
     }
 
-    /** The error message as JSON. */
     public static String json(String verb, KvException why) {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }

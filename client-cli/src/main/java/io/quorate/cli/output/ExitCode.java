@@ -1,6 +1,5 @@
 package io.quorate.cli.output;
 
-/** The exit codes of kvctl. */
 public final class ExitCode {
 
     /** The command is done. */

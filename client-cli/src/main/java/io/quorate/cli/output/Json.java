@@ -71,12 +71,10 @@ public final class Json {
         return write(generator::writeStartObject);
     }
 
-    /** Begins an object under a name. */
     public Json object(String name) {
         return write(() -> generator.writeObjectFieldStart(name));
     }
 
-    /** Begins a list under a name. */
     public Json list(String name) {
         return write(() -> generator.writeArrayFieldStart(name));
     }
@@ -97,7 +95,6 @@ public final class Json {
         return generator.getOutputContext().inRoot() ? write(generator::close) : this;
     }
 
-    /** Ends the innermost list. */
     public Json endList() {
         return write(generator::writeEndArray);
     }

@@ -137,8 +137,8 @@ public record Streams(
         }
 
         /**
-         * Whether the reader has closed the pipe, as {@code head} does. The system's message is in
-         * the user's language, so the kernel is asked first.
+         * Whether the reader has closed the pipe, as {@code head} does. Asks the kernel first,
+         * because the exception's message "Broken pipe" may be in another language.
          */
         public boolean readerIsGone() {
             return OutputPipe.isReaderGone()

@@ -17,7 +17,6 @@ import java.util.Optional;
  */
 public final class Shell {
 
-    /** The source of the commands. */
     interface Lines {
 
         /** The next line; empty at the end. */
@@ -34,7 +33,6 @@ public final class Shell {
         int run(String[] args, Streams streams, Interruption interruption, Clients clients);
     }
 
-    /** What happens after a command fails. */
     enum OnFailure {
         GOES_ON,
         ENDS

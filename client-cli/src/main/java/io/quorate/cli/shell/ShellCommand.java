@@ -104,8 +104,8 @@ public final class ShellCommand extends KvctlCommand {
     }
 
     /**
-     * Reports an interrupted script, and returns its exit code. That is 130 (nothing changed) only
-     * if no line had finished.
+     * Reports an interrupted script, and returns its exit code. The code 130 promises that nothing
+     * was changed, so it is used only if no line had finished.
      *
      * @param lines how many lines were begun
      * @param code the exit code of the last command

@@ -6,7 +6,6 @@ import io.quorate.client.Standby;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Formats the lags of a site's groups. */
 final class LagFormatter {
 
     private LagFormatter() {}

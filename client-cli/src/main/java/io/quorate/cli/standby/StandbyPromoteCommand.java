@@ -114,8 +114,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
 
     /**
      * Picks the member that coordinates the promotion: a live member of the site, preferably the
-     * one that reported the status. If the site has none, picks the reporting member anyway, which
-     * then refuses a wrong site.
+     * one that reported the status. If the site has no live member, picks the reporting member
+     * anyway, so that the user gets the server's error.
      */
     private Standby.Member coordinator(Standby.Status status) {
         String asked = status.header().node();

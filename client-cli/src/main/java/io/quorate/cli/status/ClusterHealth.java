@@ -71,8 +71,8 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
             return reader.get(Bytes.utf8("any")).header().revision();
         } catch (KvException why) {
             if (!ErrorMessages.isDenial(why)) throw why;
-            // Fall back to keyspace metadata: also a linearizable read, but it needs no right to
-            // read keys.
+            // The user may not read keys. Get the revision from the keyspace's metadata instead,
+            // which is also a linearizable read.
             return keyspace.equals("default")
                     ? client.keyspaces().list().header().revision()
                     : client.keyspaces().describe(keyspace).header().revision();
@@ -91,8 +91,8 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
     }
 
     /**
-     * Why a member gave no status. The error for a lost disk has no reason code, so it is
-     * recognized by its message.
+     * Why a member returned no status, as text to follow its name. A lost disk is recognized by the
+     * error's message, because it has no reason code of its own.
      */
     private static String whyNoStatus(String id, MemberStatuses cluster) {
         for (MemberStatuses.Row row : cluster.rows()) {

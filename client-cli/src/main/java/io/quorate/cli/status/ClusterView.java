@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The members as one member sees them: the leader of the latest term or, without a leader, the
- * member that has committed most.
+ * The cluster's membership as its best-informed member sees it. That is the leader of the latest
+ * term or, without a leader, the member that has committed most.
  *
  * @param best the status of that member
  */
@@ -28,8 +28,8 @@ public record ClusterView(MemberStatus best) {
     }
 
     /**
-     * An address for each member, including those that are down. If a member is up but its own
-     * address is unreachable from here, the result has an endpoint that answered instead.
+     * An address for each member, including those that are down. If a member is up but kvctl cannot
+     * reach its advertised address, an endpoint that has answered stands in for it.
      *
      * @throws KvException if no member answers
      */

@@ -63,10 +63,11 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * Asks every endpoint, and every member that those list.
+     * Requests the status from every endpoint, and then from every other member that their
+     * responses list.
      *
-     * @throws KvException if no endpoint gives a status and at least one denies access, which must
-     *     not look like a cluster that is down
+     * @throws KvException if no endpoint gives a status and at least one denies access, so that a
+     *     wrong login is not reported as a cluster that is down
      */
     public static MemberStatuses fetch(KvClient client, List<String> endpoints) {
         Stream<String> addresses = endpoints.stream().distinct();
@@ -141,8 +142,8 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * Whether the row is a default endpoint that is down and that no member lists as a member's
-     * address.
+     * Whether the row is for an address that did not answer and belongs to no known member, such as
+     * an unused default endpoint.
      */
     private boolean isNoMember(Row one) {
         return one.status().isEmpty() && nameOf(one).isEmpty();

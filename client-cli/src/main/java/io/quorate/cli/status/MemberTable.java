@@ -46,7 +46,8 @@ final class MemberTable {
     }
 
     /**
-     * Adds the address column. It is required, because the row of a member that is down fills it.
+     * Adds the address column. Every table needs it, because the row of a member that is down shows
+     * its address there.
      */
     MemberTable address() {
         return column(ADDRESS, (row, _) -> row.address());

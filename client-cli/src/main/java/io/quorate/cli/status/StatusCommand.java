@@ -42,9 +42,9 @@ import java.util.Optional;
 public final class StatusCommand extends Subcommand {
 
     /**
-     * The highest value printed in the JSON field {@code cluster_version}, since scripts wait for
-     * exactly this value before they create groups. The field {@code feature_level} has the real
-     * version.
+     * The cap on the JSON field {@code cluster_version}. Scripts wait until that field equals 3
+     * before they create groups, so it must not rise further. The field {@code feature_level} has
+     * the real version.
      */
     private static final int VERSION_WITH_GROUPS = 3;
 

@@ -184,7 +184,7 @@ final class TxnParser {
         By by = By.key;
         Order order = Order.asc;
         Statement rest = statement.skip(1);
-        // The last two words are never an option: they are the bounds of the range.
+        // Parse options, two words each, while two more words remain for the range's bounds.
         for (; rest.size() >= 4; rest = rest.skip(2)) {
             String option = rest.word(0);
             if (option.equals("--limit")) limit = number(rest, 1, Long::parseLong);

@@ -30,8 +30,8 @@ final class BurstClient {
     static final String ONCE = "once/";
 
     /**
-     * The number of operations per burst. It is small, because they are concurrent, and the
-     * linearizability checker may try every subset of them.
+     * The number of operations per burst. It is small, because the linearizability checker may have
+     * to try every subset of these concurrent operations.
      */
     static final int SIZE = 8;
 
@@ -73,7 +73,10 @@ final class BurstClient {
         registered().ifPresent(this::pipeline);
     }
 
-    /** Creates keys with exactly-once writes. A write applied twice would fail its condition. */
+    /**
+     * Creates keys with exactly-once writes, each on condition that its key is absent. If a retry
+     * were applied again, its condition would fail, which the history would show.
+     */
     void createExactlyOnce() {
         registered().ifPresent(this::create);
     }
@@ -121,8 +124,9 @@ final class BurstClient {
     }
 
     /**
-     * Whether to pad this write. An overloaded leader refuses a large write but would accept the
-     * small write after it, so this tests that the second cannot overtake the first.
+     * Whether to make this write large; under overload, every second one is. An overloaded leader
+     * refuses a large write but has room for the small one after it. This tests that the small
+     * write does not overtake the large one.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

@@ -42,8 +42,8 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Makes one call. All callers use the same key. Each increment of a key has a distinct amount,
-     * and once the amounts are used up, the callers move to a new key.
+     * Makes one random call. All callers share one key at a time. Each increment of a key uses a
+     * different amount, so the callers move to a new key when the amounts run out.
      *
      * @param replicas the read and write quorum that {@code store} is set to
      * @throws io.quorate.client.KvException if it failed

@@ -70,7 +70,7 @@ public record Finding(String checker, Verdict verdict) {
         return history.only(each -> each.invocation().onlyKey().orElse("").startsWith(folder));
     }
 
-    /** If a run is inconclusive, turns its passes into undecided verdicts. Violations stay. */
+    /** If the run was inconclusive, changes each verdict "holds" to "undecided". */
     static List<Finding> weakened(List<Finding> findings, Optional<String> whyInconclusive) {
         if (whyInconclusive.isEmpty()) return findings;
         var undecided = new Verdict.Undecided(whyInconclusive.get());

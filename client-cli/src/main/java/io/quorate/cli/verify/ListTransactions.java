@@ -69,8 +69,8 @@ record ListTransactions(Function<String, Bytes> keys, long lease) {
         try {
             result = kv.txn(new Txn(List.of(), reads, List.of()));
         } catch (KvException _) {
-            // Nothing was written yet, so the transaction has no effect even if the read's outcome
-            // is unknown.
+            // The read failed before any write was sent, so the transaction certainly had no
+            // effect.
             return Optional.of(new Outcome.Fail());
         }
         Map<Bytes, Bytes> values = new HashMap<>();

@@ -35,7 +35,7 @@ record LockClient(
                     .tryLock(executor.key(LOCK), LOCK_WAIT)
                     .ifPresent(this::write);
         } catch (KvException notLocked) {
-            // Ignore a failure to lock. The history records only the writes, which throw nothing.
+            // Ignore a failure to lock: the history records only the writes, which do not throw.
         }
     }
 
@@ -45,7 +45,8 @@ record LockClient(
             put(lock, FenceOrder.whileHeld(fence, 1));
             put(lock, FenceOrder.whileHeld(fence, 2));
         }
-        // The release may have failed. The fencing token is stale only once the lock's key is gone.
+        // Write once more with the stale fencing token. The release may have failed, so check first
+        // that the lock's key is gone.
         if (client.get(lock.fence().key()).kv().isEmpty()) put(lock, FenceOrder.afterEnd(fence));
     }
 

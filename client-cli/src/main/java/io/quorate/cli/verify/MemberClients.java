@@ -22,7 +22,7 @@ final class MemberClients implements AutoCloseable {
 
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The most clients to open for one member: each keeps a thread until the run ends. */
+    /** The most clients to open for one member, since each keeps a thread until the run ends. */
     static final int CLIENTS_MAX = 32;
 
     /** The current client of one member, and whether the member has failed recently. */
@@ -36,7 +36,7 @@ final class MemberClients implements AutoCloseable {
 
         private volatile KvClient client;
 
-        /** The id of the member that first answered the current client; empty until then. */
+        /** The id of the member that first answered the current client; empty until one has. */
         private String node;
 
         private Member(KvClient.Builder opener) {
@@ -51,9 +51,9 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces the client if it has failed over to another member, because it would never
-         * return to its own. A new client cannot fail over before its own member has answered it,
-         * as it knows no other address.
+         * Replaces the client if another member than its own has answered, because a client that
+         * has failed over would stay there. A new client knows only its own member's address, so
+         * the first answer identifies that member.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 final class OverloadGenerator implements AutoCloseable {
 
     /**
-     * The number of concurrent writers. Together they send 72 MiB at once, over twice a leader's
-     * limit on writes that are not yet applied.
+     * The number of concurrent writers. Together they have 72 MiB in flight, more than twice what a
+     * leader accepts in unapplied writes.
      */
     private static final int WRITERS = 96;
 
@@ -46,7 +46,7 @@ final class OverloadGenerator implements AutoCloseable {
         }
     }
 
-    /** Pads a transaction to 768 KiB with a branch that is never taken, so its effect is equal. */
+    /** Pads a transaction to 768 KiB with a branch that never runs, so its effect is the same. */
     static Txn padded(Txn txn, OperationExecutor store) {
         List<Txn.Operation> success = new ArrayList<>(txn.success());
         success.add(new Txn.Nested(Txn.when().otherwise(Txn.put(store.key("padding"), PADDING))));

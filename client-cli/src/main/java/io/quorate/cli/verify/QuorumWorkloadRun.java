@@ -177,8 +177,9 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     }
 
     /**
-     * The keys of one member; empty if it does not answer. The read is eventual, because such a
-     * read has R=1 and, unlike other reads, is not sent to the member that took the last write.
+     * The keys and values that one member stores; empty if it does not answer. It uses an eventual
+     * read, which asks one replica. At any other level, the client would send the read to the
+     * member that took its last write.
      */
     private static Optional<Map<String, List<String>>> contentOf(KvClient member) {
         try {

@@ -276,8 +276,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         }
         var unread = all.stream().flatMap(rounds -> rounds.unread().stream()).distinct();
         unread.forEach(address -> printNote(address + " did not answer the last reads."));
-        // Throw the error of a round that could not begin, unless a guarantee was violated, which
-        // matters more.
+        // If a test round failed to start, throw its error, unless a violated guarantee was found,
+        // which matters more.
         if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
         return code;
     }

@@ -126,9 +126,9 @@ record VerifyReport(
     }
 
     /**
-     * The operations to show with an anomaly, in the order in which they began: those that the
-     * checker names and, for each of their reads, the write of the value and the last write that
-     * was acknowledged before the read.
+     * The operations to show with an anomaly, in the order in which they began. These are the ones
+     * that the checker names. For each read among them, two writes are added: that of the value
+     * read, and the last one acknowledged before the read.
      */
     private List<Operation> excerpt(Anomaly anomaly) {
         var shown = new TreeMap<Integer, Operation>();

@@ -117,7 +117,8 @@ public abstract class WorkloadDriver<R> {
     }
 
     /**
-     * Creates a keyspace, which {@link #deleteKeyspaces} deletes even if the outcome is unknown.
+     * Creates a keyspace, and remembers it for {@link #deleteKeyspaces}, even if the outcome of the
+     * creation is unknown.
      */
     final Keyspace create(String keyspace, Supplier<KeyspaceResult> request) {
         createdKeyspaces.add(keyspace);

@@ -33,7 +33,6 @@ final class WorkloadRecorder {
         return outcome;
     }
 
-    /** How many operations have begun. */
     long size() {
         return size.get();
     }

@@ -32,9 +32,9 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * Limits the memory of range reads: a run also ends once they have covered this many keys for
-     * each operation that it may have. A key takes about 300 bytes in the history and the checker,
-     * or half of that if it is absent.
+     * Limits the memory for range reads in the history. A run ends early once its range reads have
+     * covered this many times {@code operationsMax} keys in total. Each such key takes about 300
+     * bytes in the history and the checker, or half of that if it is absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -109,7 +109,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return super.isFull() || pairs >= PAIRS_PER_OPERATION * settings.operationsMax();
     }
 
-    /** Ends the client as a crash: a step must record its failures in the history, not throw. */
+    /**
+     * Rethrows the failure, which crashes the client. This workload records failed requests in the
+     * history, so an exception from a step is a bug.
+     */
     @Override
     void onFailure(KvException failed) {
         throw failed;
@@ -202,7 +205,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);
-            // Delete the keys of the lock's waiters too, since they have leases of their own.
+            // Also delete the keys of the lock's waiters, which are attached to other leases.
             client.delete(Keys.prefix(Bytes.utf8(settings.prefix() + LockClient.LOCK)));
         } catch (KvException why) {
             leftBehind.put(settings.prefix(), why);

@@ -113,7 +113,7 @@ final class ContainerNode extends Node {
         engine.waitContainerCmd(container.getContainerId()).start().awaitStatusCode();
     }
 
-    /** Pauses with SIGSTOP: Docker's own pause may fail while the image's health check starts. */
+    /** Sends SIGSTOP, since {@code docker pause} may fail while a health check is starting. */
     @Override
     void pause() {
         signal("STOP");

@@ -30,7 +30,8 @@ final class NodeFactory {
         if (home.isPresent()) return processes(ids, home.get(), tls);
         EmbeddedRuntime jvm = embedded();
         tls.ifPresent(its -> its.issue(jvm, ids));
-        // Only embedded nodes get cheap password hashing: an old distribution may lack the flag.
+        // Make password hashing cheap, but only for embedded nodes: an image or a distribution may
+        // be too old to know this flag.
         return LocalNode.cluster(ids, jvm::node, List.of("--password-rounds=1000"), tls);
     }
 

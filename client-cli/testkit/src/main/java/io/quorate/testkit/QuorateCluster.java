@@ -97,7 +97,7 @@ public final class QuorateCluster implements AutoCloseable {
         }
     }
 
-    /** Enables authentication. Empty until the new cluster reaches the version that supports it. */
+    /** Enables authentication. Returns empty while the cluster version is still too low. */
     private Optional<AccountsResult> enableUsers() {
         try {
             return Optional.of(client.auth().enable(""));
@@ -172,7 +172,10 @@ public final class QuorateCluster implements AutoCloseable {
         return MemberWaiter.await("leader", running, () -> leading(running));
     }
 
-    /** The leader with the highest term, as a once-paused leader may not know of its successor. */
+    /**
+     * The number of the member that claims to lead in the highest term. Several may claim it,
+     * because a leader that was paused may not know of its successor yet.
+     */
     private Optional<Integer> leading(List<Node> running) {
         return running.stream()
                 .map(node -> client.statusAsync(node.clientAddress()))
@@ -240,7 +243,8 @@ public final class QuorateCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        // JUnit interrupts a test that times out, and an interrupted thread cannot reach Docker.
+        // Clear the interrupt flag during the cleanup. JUnit interrupts a test that times out, and
+        // calls to Docker fail on an interrupted thread.
         boolean wasInterrupted = Thread.interrupted();
         try {
             client.close();

@@ -10,7 +10,8 @@ import java.util.List;
  * @param session 0 outside of sessions. The operations of one session never overlap
  * @param replicas how many replicas responded to a read or stored a write; 0 if its outcome is
  *     unknown
- * @param value the unique value of a put; otherwise empty. {@link DataTypeCheck} has its own rule
+ * @param value the unique value of a put; otherwise empty. For counters and sets, see {@link
+ *     DataTypeCheck}
  * @param seen the values that a read returned, or that a write replaces
  */
 public record Access(

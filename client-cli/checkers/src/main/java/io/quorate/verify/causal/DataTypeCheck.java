@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks the history of counters or of sets in a quorum keyspace. An operation must see another if
- * the other completed before it began, and their replica counts add up to more than the replication
- * factor. A write reads as many replicas as it writes.
+ * Checks the history of counters or of sets in a quorum keyspace. An operation must see an earlier,
+ * completed one if their quorums overlap: together they used more replicas than the replication
+ * factor. A write also counts as a read of the replicas that it wrote to.
  *
  * <p>For a set, a put adds the element in its value. A delete removes the element in its value, or
- * all if the value is empty. For a counter, a put adds an {@link #amount} that no other put of its
- * key has, so a sum shows which increments it includes, and how often.
+ * all if the value is empty. For a counter, each put adds a different power of 4 (see {@link
+ * #amount}), so a sum shows which increments it includes, and how often.
  */
 public final class DataTypeCheck {
 
@@ -119,9 +119,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Whether a read may still see the increments that a counter's delete removed. An increment
-     * that is concurrent with the delete may carry its replica's count from before the delete, and
-     * so may the state written by a second, concurrent delete.
+     * Whether a read may still see the increments that a counter's delete removed. That is legal if
+     * the read may see an increment or a second delete that was concurrent with this delete: such a
+     * write can carry a replica's count from before the delete.
      */
     private boolean isOverruled(Access delete, Access read) {
         if (!isCounter) return false;

@@ -44,7 +44,7 @@ final class Lineage {
         };
     }
 
-    /** The values that an operation proves to be overwritten, directly or through other puts. */
+    /** The values that this operation shows to be overwritten, directly or via other puts. */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());
         for (String value : access.seen()) gone.or(ancestors.getOrDefault(value, gone));

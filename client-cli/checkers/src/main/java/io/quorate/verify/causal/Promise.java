@@ -3,9 +3,9 @@ package io.quorate.verify.causal;
 import java.util.Locale;
 
 /**
- * The guarantees of a quorum keyspace. A read <em>reflects</em> an earlier operation if it returns
- * no value that the operation knew to be replaced, and lacks none of the operation's values unless
- * a write has replaced it.
+ * The guarantees of a quorum keyspace. A read <em>reflects</em> an earlier operation if two things
+ * hold. The read returns no value that the operation saw as overwritten. And it returns every value
+ * that the operation read or wrote, unless another write has replaced that value.
  */
 public enum Promise {
     /** A read returns only values that were put, and never both a value and its replacement. */
@@ -13,8 +13,8 @@ public enum Promise {
     /** A read reflects each earlier write whose replicas must overlap with its own. */
     QUORUMS_MEET,
     /**
-     * A read from a majority of replicas reflects each earlier majority read from the same number
-     * of replicas or fewer.
+     * Once a read from a majority of replicas has completed, each later read from at least as many
+     * replicas reflects it.
      */
     READS_STAY,
     /** A read reflects the earlier writes of its session. */
@@ -34,8 +34,8 @@ public enum Promise {
      * Whether this promise requires {@code read} to reflect {@code other}, an earlier, completed
      * operation on the same key.
      *
-     * @param observedNanos among the puts of {@code other}'s session that the reader's session has
-     *     seen, when the latest one began
+     * @param observedNanos the start time of the latest put that {@code other}'s session made and
+     *     the reader's session has seen
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -27,7 +27,7 @@ final class Cycles {
     /** The most cycles to report for one kind of anomaly. */
     private static final int OF_A_KIND_MAX = 5;
 
-    /** Bounds the search for a short cycle: the most edges of a component to start it from. */
+    /** The most edges of one strongly connected component to try as the start of a short cycle. */
     private static final int STARTS_MAX = 2_000;
 
     private final Graph graph;
@@ -63,9 +63,9 @@ final class Cycles {
     }
 
     /**
-     * Reports one cycle per component. Each begins with a dependency of kind {@code first}, and
-     * returns over dependencies of the kinds {@code back}. Skips components in which a more severe
-     * anomaly was already reported.
+     * Reports one cycle per strongly connected component. The cycle's first edge has the kind
+     * {@code first}, and its other edges have kinds in {@code back}. Skips components in which a
+     * more severe anomaly was already reported.
      */
     private void each(Set<Kind> kinds, Kind first, Set<Kind> back, String name) {
         for (List<Integer> component : Components.of(graph, kinds)) {

@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** The dependencies between transactions. */
 final class Graph {
 
     private final List<Transaction> transactions;

@@ -15,7 +15,6 @@ import java.util.Set;
 /** An operation of a history, reduced to its reads of lists and its appends to them. */
 record Transaction(Operation operation, List<Step> steps) {
 
-    /** A step on one list. */
     sealed interface Step {
 
         String key();
@@ -54,7 +53,6 @@ record Transaction(Operation operation, List<Step> steps) {
         return appends;
     }
 
-    /** All reads of this transaction, in order. */
     List<Step.Reads> reads() {
         return steps.stream()
                 .filter(Step.Reads.class::isInstance)
@@ -62,7 +60,7 @@ record Transaction(Operation operation, List<Step> steps) {
                 .toList();
     }
 
-    /** The reads that are the first step on their list, and so show only other transactions. */
+    /** The reads of lists that this transaction has not yet read or appended to. */
     List<Step.Reads> readsOfOthers() {
         Set<String> used = new HashSet<>();
         List<Step.Reads> reads = new ArrayList<>();

@@ -183,7 +183,8 @@ final class Versions {
                 }
             }
             for (Step.Reads read : reader.readsOfOthers()) {
-                // Check each element against one read only: other checks compare the reads.
+                // Check each acknowledged append against the first later read only. Other checks
+                // make sure that the reads agree with each other.
                 Map<String, Operation> missing = due.remove(read.key());
                 if (missing == null) continue;
                 read.elements().forEach(missing::remove);

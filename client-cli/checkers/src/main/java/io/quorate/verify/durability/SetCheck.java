@@ -39,7 +39,7 @@ public final class SetCheck {
         }
     }
 
-    /** The name of the set that holds the keys of all ranges. No list has this name. */
+    /** The keys written by puts are checked as one set, which has this name. No list has it. */
     private static final String KEYS = "";
 
     private SetCheck() {}

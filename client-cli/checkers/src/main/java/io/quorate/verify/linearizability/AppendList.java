@@ -17,9 +17,10 @@ import java.util.Optional;
 public final class AppendList implements Model<AppendList.Prefix> {
 
     /**
-     * The list so far.
+     * The state of the list during the search.
      *
-     * @param size its length; all elements that no reply shows count as one
+     * @param size its length, in which all appended elements that no response shows together count
+     *     as one
      * @param last its last element; empty if there is none
      */
     public record Prefix(int size, String last) {

@@ -16,14 +16,13 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Splits a history by key. */
 final class Keys {
 
     private Keys() {}
 
     /**
-     * The linearizable operations of each key. A range counts as a get of each of its keys, and a
-     * transaction as its separate steps, without ranges.
+     * Groups the operations by key, and omits non-linearizable reads. A range read becomes a get of
+     * each of its keys. A transaction is split into its steps, and its range reads are dropped.
      */
     static SortedMap<String, List<Operation>> split(History history) {
         TreeMap<String, List<Operation>> keys = new TreeMap<>();

@@ -26,8 +26,8 @@ public final class Linearizability {
     public static final long STEPS_MAX_DEFAULT = 2_000_000;
 
     /**
-     * If the search of a key reaches the step limit, it is repeated once on narrowed time
-     * intervals, with the limit multiplied by this factor.
+     * The factor by which the step limit grows for the second search of a key. That search runs if
+     * the first hits the limit, and uses narrower time intervals for the operations.
      */
     private static final int NARROWED_STEPS = 4;
 
@@ -70,12 +70,12 @@ public final class Linearizability {
 
     /**
      * Checks with the given step limit, and searches a key twice if needed. If the first search
-     * reaches the limit, a second one runs longer, on operations with narrower time intervals. A
-     * valid order of the narrowed operations is also one of the original ones.
+     * reaches the limit, a second one runs longer, on operations with narrower time intervals. The
+     * second search can only prove the key linearizable; if it does not, the verdict stays
+     * undecided.
      *
-     * @param places narrows the intervals, like {@code narrowed} of {@link #check(History, String,
-     *     UnaryOperator)}; called only if a key needs it. A violation is only reported if the
-     *     original operations prove it
+     * @param places returns a function that shortens an operation's interval between call and
+     *     response; called only if a key needs the second search
      */
     public static Verdict check(
             History history, long stepsMax, Function<History, UnaryOperator<Operation>> places) {

@@ -30,7 +30,7 @@ public interface Model<S> {
      */
     Optional<String> name(S state);
 
-    /** The {@link #name} of the only state in which an operation can have had its response. */
+    /** If only one state can explain the operation's response, the {@link #name} of that state. */
     Optional<String> nameNeeded(Operation operation);
 
     /**

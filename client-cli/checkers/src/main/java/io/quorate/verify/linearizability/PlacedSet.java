@@ -32,7 +32,8 @@ final class PlacedSet {
     }
 
     /**
-     * The set as an array to hash and compare. The first word counts the words kept and omitted.
+     * The set as an array to hash and compare. Element 0 packs two counts: the words that follow
+     * it, and the leading all-ones words that are omitted.
      */
     long[] words() {
         int length = Math.max(0, used - full);

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Prunes the linearizability search. Many states occur only once, such as a value that only one put
- * stores. This class counts the remaining operations that must run in such a state: the search must
- * not leave the state before it has placed them all.
+ * Prunes the linearizability search. Many states of a key occur only once, such as a value that
+ * only one put stores. This class counts the operations that need such a state and are not
+ * linearized yet. The search must not leave the state while that count is above zero.
  */
 final class Readers<S> {
 

@@ -236,10 +236,10 @@ final class Search<S> {
     }
 
     /**
-     * Whether the open (unknown outcome) operation could just as well come after the next one: the
-     * next is also valid without it, and either hides its effect or commutes with it. The search
-     * tries that other order too, so this one can be pruned. Of two open operations that commute,
-     * the earlier goes first.
+     * Whether the search can skip the order "{@code open}, then {@code next}", where {@code open}
+     * is a write with an unknown outcome. It can if {@code next} is also valid without that write,
+     * and overwrites it or commutes with it: the search tries {@code next} first in another branch.
+     * If both have unknown outcomes and commute, only the order of their invocations is tried.
      */
     private boolean couldPrecede(int open, int next, S after) {
         steps++;

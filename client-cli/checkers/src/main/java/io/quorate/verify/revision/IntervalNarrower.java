@@ -13,17 +13,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Replaces each operation's interval between call and response by a disjoint slot in revision
- * order, writes before the reads of their revision. A write with an unknown revision has no end,
- * and begins after all operations that completed before its call. A search then only has to order
- * those writes.
+ * Speeds up the linearizability search by giving the operations non-overlapping time intervals, in
+ * the order of their revisions. A write comes before the reads of its revision. A write with an
+ * unknown revision begins after all operations that completed before its call, and never ends. The
+ * search then only has to order those writes.
  *
  * <p>Use this only for a history whose revisions agree with real time. Then a valid order of the
  * narrowed operations is also one of the original ones.
  */
 final class IntervalNarrower {
 
-    /** Within one revision, the write has rank 0, its reads 1, and writes that may follow 2. */
+    /**
+     * An operation's sort key. Within a revision, rank 0 is the write that made it, 1 a read of it,
+     * and 2 a write with an unknown revision that began after it.
+     */
     private record Place(int id, long revision, int rank) {}
 
     private final Placement placement;
@@ -67,7 +70,8 @@ final class IntervalNarrower {
     }
 
     /**
-     * The outcome, where an unknown put counts as successful if a read has revealed its revision.
+     * The operation's outcome. A put with an unknown outcome counts as successful if a read has
+     * revealed its revision.
      */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);

@@ -30,7 +30,7 @@ final class Placement {
     private final List<Operation> completed;
     private final Map<Stored, Operation> unknownPuts;
 
-    /** Each response that had a higher revision than all before it, by its event number. */
+    /** The operations whose responses set a new highest revision, by their time of completion. */
     private final NavigableMap<Long, Operation> highest = new TreeMap<>();
 
     Placement(History history) {

@@ -102,9 +102,9 @@ final class Replay {
     }
 
     /**
-     * Whether the linearizability search must decide the step's key: the key has conditional puts
-     * with unknown outcomes, which a single replay cannot resolve. False for a get whose response
-     * no write can explain: the search ignores non-linearizable reads, and so could miss that
+     * Whether to leave an unexplained response to the linearizability search. That is needed if the
+     * key has conditional puts with unknown outcomes, which one replay cannot resolve. False for a
+     * get that no write can explain: the search skips non-linearizable reads, so it could miss that
      * anomaly.
      */
     private boolean isDoubtful(Operation operation, Invocation step, Response response, long upTo) {
@@ -209,7 +209,7 @@ final class Replay {
         }
     }
 
-    /** A key's row, and the writes with an unknown outcome that lead to it. */
+    /** A possible state of a key, and the writes with an unknown outcome that produce it. */
     private record Reached(Optional<Response.Found> row, List<Operation> used) {}
 
     /**
@@ -248,7 +248,8 @@ final class Replay {
     }
 
     /**
-     * A range counts as one get for each key. A key that it does not show may have been deleted.
+     * Checks a range read as one get for each key. A missing key may be explained by a delete with
+     * an unknown outcome.
      */
     private boolean isExplainedKeyByKey(
             Operation operation, Invocation.Range range, Response.Pairs pairs, long upTo) {

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  */
 public final class RevisionOrder {
 
-    /** The most anomalies to report. Later ones usually follow from the first few. */
+    /** The most anomalies to report. Later ones are usually consequences of the first few. */
     public static final int ANOMALIES_MAX = 20;
 
     private RevisionOrder() {}
@@ -69,9 +69,9 @@ public final class RevisionOrder {
     }
 
     /**
-     * Narrows each operation's interval to the position of its revision, to speed up {@link
-     * Linearizability}. An order found this way counts only if the history {@linkplain #check
-     * passes the revision check}.
+     * Returns a function that narrows each operation's time interval so that the operations follow
+     * each other in revision order. This speeds up {@link Linearizability}. Use it only on a
+     * history that {@linkplain #check passes the revision check}.
      */
     public static UnaryOperator<Operation> places(History history) {
         return new IntervalNarrower(history, new Placement(history))::of;

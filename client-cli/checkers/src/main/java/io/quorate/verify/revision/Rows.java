@@ -134,7 +134,6 @@ final class Rows {
         return !isUncertain && mayHold(key, condition);
     }
 
-    /** Applies a step that succeeded. */
     void apply(Invocation step, long revision) {
         switch (step) {
             case Invocation.Put(String key, String value) ->

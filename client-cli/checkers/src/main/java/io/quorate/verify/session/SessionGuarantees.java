@@ -48,7 +48,7 @@ public final class SessionGuarantees {
             return other.get().revision() > one.get().revision() ? other : one;
         }
 
-        /** The earlier operation of this session that a guarantee requires the next to follow. */
+        /** The session's latest write or read, whichever the guarantee depends on. */
         Optional<Operation> floor(Guarantee guarantee) {
             return switch (guarantee) {
                 case READ_YOUR_WRITES, MONOTONIC_WRITES -> written;

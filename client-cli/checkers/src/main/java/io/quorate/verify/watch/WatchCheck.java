@@ -59,7 +59,6 @@ public final class WatchCheck {
         return Verdict.of(check.checked, check.anomalies);
     }
 
-    /** The check of one watcher. */
     private final class OfOne {
 
         private final Watched watched;

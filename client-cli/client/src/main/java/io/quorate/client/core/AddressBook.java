@@ -9,16 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The endpoints of a client, and what it knows about each. The configured ones stay. If the table
- * is full, a new address takes the index of the one that the client has not heard of for the
- * longest time. A call may still hold that endpoint; what it reports about it is ignored. Owned by
- * one thread.
+ * A client's table of endpoints, and what it knows about each. Configured endpoints are never
+ * evicted. If the table is full, a new address replaces the endpoint that was least recently heard
+ * of. Reports from calls that still use the evicted endpoint are ignored. Owned by one thread.
  */
 final class AddressBook {
 
     /**
-     * The most addresses kept from resolving DNS names. It is limited because a call that knows no
-     * leader tries them all, and most of a name's past addresses are dead.
+     * The most addresses to keep from DNS lookups. Most of a name's past addresses are dead, and a
+     * call that knows no leader would try them all.
      */
     private static final int ALSO_GIVEN_MAX = Routing.ADDRESSES_MAX / 2;
 
@@ -127,7 +126,7 @@ final class AddressBook {
         return added;
     }
 
-    /** Whether no other address has taken this endpoint's index. */
+    /** Whether the endpoint is still in the table, and has not been evicted by another address. */
     boolean has(Endpoint endpoint) {
         return get(endpoint.index()).address().equals(endpoint.address());
     }
@@ -161,7 +160,7 @@ final class AddressBook {
         if (has(endpoint)) nodes[endpoint.index()] = node;
     }
 
-    /** The newest endpoint of a node. */
+    /** The most recently added endpoint of a node. */
     Optional<Endpoint> endpointOfNode(String node) {
         return endpoints.stream().filter(its -> nodeAt(its).equals(node)).max(by(firstMention));
     }
@@ -208,7 +207,7 @@ final class AddressBook {
         return foreign != 0;
     }
 
-    /** Switches to the cluster that the endpoints marked as foreign belong to. */
+    /** Adopts another cluster's id, as after a restore, and trusts its endpoints from now on. */
     void adoptForeignCluster(long theirCluster) {
         clusterId = theirCluster;
         epoch = 0;

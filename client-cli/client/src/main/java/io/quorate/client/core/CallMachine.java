@@ -25,9 +25,9 @@ public final class CallMachine {
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
-     * A rejected write is not retried in the last tenth of its timeout; this constant caps that
-     * period. The retry's response could hardly come in time, so the outcome "not done" would
-     * become "unknown".
+     * The upper limit on the period before a write's deadline in which it is not retried; the
+     * period is otherwise a tenth of the timeout. A retry that late would probably time out, and
+     * turn the outcome "not done" into "unknown".
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
@@ -260,8 +260,8 @@ public final class CallMachine {
     }
 
     /**
-     * Retries at the same member with a fresh credential, up to a limit. The driver resumes a range
-     * after the pages that the caller already has.
+     * Handles a rejected credential: retries at the same member with a fresh one, up to a limit. A
+     * range read then resumes after the pages that the caller already has.
      */
     private List<Effect> unauthenticated(long now, Input.Refused refused) {
         if (credentialRetries >= routing.credentialRetriesMax() || cancelled)
@@ -287,9 +287,8 @@ public final class CallMachine {
     }
 
     /**
-     * Backs off after a member reported overload. If it was the leader, it is asked again.
-     * Otherwise the call continues with the endpoints not yet tried, because that member may stay
-     * overloaded.
+     * Backs off after a member reported overload. If that member is the leader, the call then asks
+     * it again. Otherwise the call goes on to the endpoints that it has not tried yet.
      */
     private List<Effect> overloaded(long now, long retryAfterNanos) {
         if (mayNotRetry(now)) return failUndone();
@@ -328,9 +327,9 @@ public final class CallMachine {
     }
 
     /**
-     * Updates the failure reason after an attempt got no response. It is UNREACHABLE only if no
-     * attempt reached a member. An earlier rejection stays the reason, unless the call has since
-     * acted on it by following the redirect or signing in.
+     * Updates the reason that the call reports if it fails, after an attempt got no response. The
+     * reason is UNREACHABLE only if no attempt reached a member. A member's earlier rejection stays
+     * the reason, unless the call has resolved it by following a redirect or by signing in.
      */
     private void noteSilence(Sent sent, Reason silence) {
         hasConnected |= sent == Sent.MAYBE;
@@ -361,11 +360,10 @@ public final class CallMachine {
     }
 
     /**
-     * Decides whether to abandon an attempt that has no response yet. If it is still unconnected,
-     * the call moves to another endpoint. Once connected, a write waits until its deadline, and a
-     * read until its read timeout. The call returns to endpoints that it has already tried only if
-     * some member has responded; otherwise the last untried endpoint gets all the remaining time.
-     * An abandoned endpoint keeps connecting in the background.
+     * Decides whether to abandon an attempt that has no response yet. An unconnected attempt is
+     * abandoned for another endpoint, and its connection continues in the background. Once
+     * connected, a write waits until its deadline, and a read until its read timeout. If no member
+     * has responded and all other endpoints were tried, a read waits until its deadline too.
      */
     private List<Effect> stillSilent(long now, Sent sent) {
         if (sent == Sent.MAYBE) noteSilence(sent, Reason.DEADLINE_PASSED);
@@ -387,8 +385,8 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // The read timeout doubles with each silent attempt, but not the first time that a load
-        // balancer is reconnected: it may pick the same silent member again.
+        // Each unanswered attempt doubles the read timeout. The first one through a load balancer
+        // does not, because the new connection may reach the same silent member and wait again.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();
@@ -408,15 +406,15 @@ public final class CallMachine {
         return fail(failureSoFar());
     }
 
-    /** The call's outcome if the last attempt was refused: an earlier one may have taken effect. */
+    /** The outcome after a rejection: unknown if an earlier attempt may have taken effect. */
     private Outcome undone() {
         return mayBeDone ? Outcome.UNKNOWN : Outcome.NOT_DONE;
     }
 
     /**
-     * The call's outcome after a rejection that is not retried. The cluster records a transaction's
-     * abort under its exactly-once sequence number, which all attempts share, so an abort proves
-     * that none took effect.
+     * The call's outcome after a rejection that is not retried. An aborted transaction is certainly
+     * not done: all attempts share one exactly-once sequence number, and the cluster has recorded
+     * the abort under it.
      */
     private Outcome finalOutcome(Input.Refused refused) {
         return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();

@@ -38,7 +38,6 @@ final class EndpointErrors {
         last.put(endpoint.address(), problem);
     }
 
-    /** Forgets all errors, after a member has answered. */
     void clear() {
         last = Map.of();
         refusals = Map.of();

@@ -32,7 +32,7 @@ public record Floors(
     /** The group that holds all keyspaces without a group of their own. */
     public static final int FIRST_GROUP = 1;
 
-    /** The most quorum keyspaces of one session. */
+    /** The most quorum keyspaces that one session can track. */
     public static final int VECTORS_MAX = 16;
 
     /** The floors of a new session. */
@@ -70,8 +70,8 @@ public record Floors(
     }
 
     /**
-     * The floors in one quorum keyspace: the sets of write numbers read and written. Each set is a
-     * flat list of half-open ranges: start, end, start, end.
+     * The writes that a session has seen and made in one quorum keyspace, as two sets of write
+     * numbers. Each set is a flat list of half-open ranges: start, end, start, end.
      */
     public record RingFloor(List<Long> read, List<Long> written) {
 
@@ -148,9 +148,10 @@ public record Floors(
     }
 
     /**
-     * Drops the groups and rings that a member removed from the token because they were deleted.
+     * Drops the deleted consensus groups and quorum keyspaces: those that are in a request's
+     * session token, but that the member left out of the response's token.
      *
-     * @param sent the floors of a request
+     * @param sent the floors of the request
      * @param answered the floors of its response
      */
     public Floors withoutEnded(Floors sent, Floors answered) {

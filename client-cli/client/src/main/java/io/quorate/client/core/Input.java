@@ -19,8 +19,9 @@ public sealed interface Input {
     record PartArrived() implements Input {}
 
     /**
-     * The caller has received a page of a streamed response. From now on the call retries only to
-     * renew its credential, and its deadline does not count until the caller wants the next page.
+     * The caller has received a page of a streamed response. From now on the call is retried only
+     * if its credential is rejected. Its timeout is suspended until the caller asks for the next
+     * page.
      */
     record PageArrived() implements Input {}
 

@@ -15,7 +15,7 @@ public final class Numbering {
     private final TreeSet<Long> unanswered = new TreeSet<>();
     private long last;
 
-    /** The next number; empty if the lowest unanswered one is too far behind. */
+    /** The next sequence number; empty if it is too far above the lowest unanswered one. */
     public OptionalLong next() {
         long next = last + 1;
         if (!unanswered.isEmpty() && next - unanswered.first() >= UNANSWERED_MAX) {

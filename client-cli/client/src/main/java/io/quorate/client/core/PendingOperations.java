@@ -81,7 +81,7 @@ final class PendingOperations<O> {
         return next;
     }
 
-    /** Removes an operation whose caller does not wait any more, unless it is on the stream. */
+    /** Removes a timed-out or cancelled operation. One in flight stays until its result comes. */
     void dropped(Piped<O> operation) {
         if (!operation.isSent) {
             if (!waiting.remove(operation)) rejected.remove(operation);
@@ -90,7 +90,10 @@ final class PendingOperations<O> {
         }
     }
 
-    /** Removes and returns the rejected operations, once a later operation has overtaken them. */
+    /**
+     * Removes and returns the rejected operations. Called when a later write has succeeded, so that
+     * retrying them would break the order.
+     */
     List<Piped<O>> overtaken() {
         if (rejected.isEmpty()) return List.of();
         List<Piped<O>> all = List.copyOf(rejected);

@@ -73,8 +73,8 @@ public final class Piped<O> {
     }
 
     /**
-     * Records that an attempt got no response. An exactly-once write may then have taken effect,
-     * even if a later attempt is rejected.
+     * Records that an attempt got no response. If this is an exactly-once write, its outcome is now
+     * unknown even if a retry is rejected.
      */
     void lost() {
         mayBeDone = kind == CallKind.WRITE_ONCE;
@@ -92,8 +92,8 @@ public final class Piped<O> {
     }
 
     /**
-     * Marks the operation as needing no order. If a transaction across groups has locked its key,
-     * it then fails instead of holding up the later operations.
+     * Marks the operation as one that later operations may overtake. If a cross-group transaction
+     * has locked its key, it then fails instead of holding them up.
      */
     public void markAsIndependent() {
         isIndependent = true;

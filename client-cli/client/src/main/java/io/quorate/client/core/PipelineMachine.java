@@ -62,8 +62,8 @@ public final class PipelineMachine<O> {
     private long probedNanos;
 
     /**
-     * The leader, once a direct connection to it works. The next stream goes there when the current
-     * one, which a follower forwards, has all its results.
+     * While a follower forwards the current stream: the leader, once a direct connection to it
+     * works. The pipeline moves there when the stream has returned all its results.
      */
     private Optional<LeaderHint> connectedLeader = Optional.empty();
 
@@ -106,7 +106,7 @@ public final class PipelineMachine<O> {
         return progressNanos + (CallMachine.READ_PATIENCE_NANOS << Math.min(silences, 8));
     }
 
-    /** Whether the stream was silent when a caller's timeout ended, and still is. */
+    /** Whether an operation has timed out, and the stream has stopped returning results. */
     public boolean isStuck() {
         return isStuck && pending.anyIsSent();
     }
@@ -256,8 +256,8 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * Fails rejected writes that a later write has overtaken, as a server of release 0.1.0 allows.
-     * A retry would take effect out of order.
+     * Fails the rejected writes once a later write has succeeded, because a retry would take effect
+     * out of order. Servers of release 0.1.0 may run a later write after rejecting an earlier one.
      */
     private void failOvertaken(List<PipelineEffect<O>> effects) {
         for (Piped<O> each : pending.overtaken()) {
@@ -387,7 +387,7 @@ public final class PipelineMachine<O> {
         return effects;
     }
 
-    /** Requeues rejected operations and backs off, after the stream has drained as requested. */
+    /** Requeues rejected operations and backs off, once their stream has been closed. */
     private List<PipelineEffect<O>> endedAsAsked(long now) {
         pending.streamEnded(Piped::markRejected);
         return pause(now, 0);
@@ -420,7 +420,7 @@ public final class PipelineMachine<O> {
         return List.of(new PipelineEffect.Abandon<>());
     }
 
-    /** Fails a timed-out operation. If the stream is silent too, later calls take another one. */
+    /** Fails a timed-out operation. If the stream is unresponsive, later calls use another. */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
         if (operation.isCompleted) return List.of();
         if (!operation.isSent) return drop(operation, reasonFor(operation), errors.toString());

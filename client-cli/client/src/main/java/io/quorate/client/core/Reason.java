@@ -58,8 +58,8 @@ public enum Reason {
      */
     CLIENT_UNKNOWN(RetryAction.NONE),
     /**
-     * The client has registered for its writes to take effect in sequence order, and an earlier one
-     * has not taken effect yet.
+     * The client asked for its writes to be applied in the order of their sequence numbers, and a
+     * write with a lower number has not been applied yet.
      */
     SEQUENCE_SKIPPED(RetryAction.TIME),
     /** The cluster has answered this write before, and has not kept the result. */
@@ -105,7 +105,10 @@ public enum Reason {
      * and the user {@code anonymous} lacks a permission. The client has already retried.
      */
     UNAUTHENTICATED(RetryAction.SIGN_IN),
-    /** The user lacks a permission, or has none in the named keyspace, which may not even exist. */
+    /**
+     * The user lacks a permission. A user without any permission in a keyspace gets this error even
+     * if the keyspace does not exist.
+     */
     PERMISSION_DENIED(RetryAction.NONE),
     /** The request needs authentication to be enabled, and it is disabled. */
     USERS_OFF(RetryAction.NONE),
@@ -135,9 +138,8 @@ public enum Reason {
 
     /** Whether this reason is transient, so that the same call can succeed later. */
     public boolean mayPass() {
-        // Besides these final reasons, two more are not transient: waiting cannot undo a
-        // cancellation, or supply an earlier write that the client has abandoned
-        // (SEQUENCE_SKIPPED).
+        // CANCELLED and SEQUENCE_SKIPPED have a retry action, but are not transient: waiting cannot
+        // undo a cancellation, or supply an earlier write that the client has abandoned.
         boolean isFinal = remedy == RetryAction.NONE || remedy == RetryAction.SIGN_IN;
         return this == TXN_ABORTED || (!isFinal && this != CANCELLED && this != SEQUENCE_SKIPPED);
     }

@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 public final class Routing {
 
     /**
-     * The most addresses of one client, because a call marks those that it has asked in one {@code
-     * long}.
+     * The most addresses of one client. A call tracks the addresses it has tried as bits of one
+     * {@code long}.
      */
     public static final int ADDRESSES_MAX = 64;
 
@@ -38,8 +38,9 @@ public final class Routing {
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
     /**
-     * How long members forward calls before the client tries the leader directly again. It starts
-     * short, because a new client may only have been slow to connect, and doubles each time.
+     * After the client fails to reach the leader, how long it has other members forward its calls
+     * before it tries the leader again. The time doubles with each failure. It starts short,
+     * because the first connection may just have been slow.
      */
     static final long FORWARDING_NANOS_FIRST = 1_000_000_000L;
 
@@ -52,25 +53,26 @@ public final class Routing {
     private static final long SILENT_CONNECT_TIMEOUT_NANOS = 50_000_000L;
 
     /**
-     * For every this many waiting calls, the backoff grows by its base length, so that many calls
-     * together retry no more often than a few do.
+     * A call's backoff is multiplied by {@code 1 + waiting calls / CROWD}, so that the total retry
+     * rate stays bounded when many calls wait.
      */
     private static final int CROWD = 16;
 
-    /** How long calls stay with another member before they try the nearest one again. */
+    /** How long after a failover calls try the first configured (nearest) endpoint again. */
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
-     * The most fresh tokens in a row that a call tries. It needs several, because its user may be
-     * signed out between the sign-in and the call. The limit prevents an endless loop behind a
-     * proxy that overwrites the token. A wrong password fails sooner.
+     * How many times in a row a call signs in again after its auth token is rejected. Once is not
+     * enough, because the user may be signed out between the sign-in and the call. The limit
+     * prevents an endless loop behind a proxy that overwrites the token. A wrong password fails
+     * sooner.
      */
     static final int TOKEN_RETRIES_MAX = 5;
 
     /**
-     * How long members may report no leader before the client also tries the addresses that all
-     * members advertise. An election takes less time. But after a standby site is promoted, the old
-     * primary site never has a leader again.
+     * If members report no leader for this long, the client also tries the addresses that the other
+     * members advertise. This is longer than an election. It covers the promotion of a standby
+     * site, after which the old primary site never has a leader again.
      */
     static final long LEADERLESS_NANOS_MAX = 3_000_000_000L;
 
@@ -85,20 +87,20 @@ public final class Routing {
     /** A bit for each endpoint that failed to serve its last request for this group. */
     private long avoided;
 
-    /** When calls go to the nearest member again; empty before the first call. */
+    /** When calls next return to the first configured endpoint; empty before the first call. */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
     /**
-     * When the client last switched back to preferring the nearest member. A response to a request
-     * sent before then must not change the preferred member.
+     * When calls last returned to the nearest member (the first configured endpoint). A response to
+     * a request sent before then must not change which endpoint is preferred.
      */
     private long lastReturnNanos = Long.MIN_VALUE;
 
     private boolean isRing;
 
     /**
-     * The index of the unresponsive endpoint to try first. It rotates, so that one that hangs does
-     * not keep the others from being tried.
+     * Among the unresponsive endpoints, the index of the one to try first. It rotates, so that an
+     * endpoint that hangs cannot keep the others from being tried.
      */
     private int firstOfSilent;
 
@@ -192,9 +194,9 @@ public final class Routing {
     }
 
     /**
-     * If a configured endpoint is unresponsive, adds the addresses that the members advertise as
-     * endpoints. If that endpoint's member has moved, its new address becomes an alias of the
-     * endpoint.
+     * If a configured endpoint is unresponsive, adds the members' advertised addresses as
+     * endpoints. If the member behind that endpoint now advertises another address, the client
+     * treats it as an alias of the configured one.
      */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
@@ -216,8 +218,8 @@ public final class Routing {
     }
 
     /**
-     * Whether a new connection to an endpoint may lead to another member. That is so for a
-     * configured one, unless it is known as the address of one member.
+     * Whether an endpoint may be a load balancer, so that reconnecting may reach another member.
+     * True for a configured endpoint, unless exactly one member advertises its address.
      */
     public boolean mayBeBalanced(Endpoint endpoint) {
         return endpoint.index() < configured
@@ -235,8 +237,8 @@ public final class Routing {
     }
 
     /**
-     * Marks the group as a leaderless ring. For a while, its calls keep going to the member that
-     * answered the last write.
+     * Marks the group as a quorum keyspace, which has no leader. For a while, its calls keep going
+     * to the member that answered the last write.
      */
     public void markAsRing() {
         isRing = true;
@@ -369,10 +371,9 @@ public final class Routing {
     }
 
     /**
-     * Whether a member has named a leader that this client cannot reach: either the members'
-     * network has other names and addresses than the client's, or the leader's address led back to
-     * the member that was asked. If so, members forward calls to the leader from now on, until it
-     * is time to try the leader's address again.
+     * Whether a redirect names a leader that this client cannot reach: the address is unknown or
+     * unresponsive, or leads back to the member that was asked. If so, the client asks members to
+     * forward its calls for a while, before it tries the leader's address again.
      */
     private boolean isOutOfReach(long nowNanos, Endpoint asked, Input.Refused refused) {
         if (refused.reason() != Reason.NOT_LEADER) return false;
@@ -388,7 +389,7 @@ public final class Routing {
         return true;
     }
 
-    /** The leader that has answered a forwarded call, with its own address if that is known. */
+    /** The id and, if known, the address of the leader that has answered a forwarded call. */
     LeaderHint hintOf(String node) {
         return node.equals(unreachable.node())
                 ? unreachable
@@ -422,8 +423,8 @@ public final class Routing {
     }
 
     /**
-     * Records that a read succeeded, and prefers that endpoint for later reads. An endpoint that
-     * was asked only because it leads does not become the preferred one.
+     * Records that a read succeeded, and prefers that endpoint for later reads. The exception is a
+     * linearizable read that was sent there only because the endpoint is the leader.
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
@@ -454,14 +455,17 @@ public final class Routing {
             book.members().values().forEach(this::endpointOf);
     }
 
-    /** Demotes an endpoint until it serves a request, or calls return to the nearest member. */
+    /**
+     * Makes calls try this endpoint after the others. That lasts until it serves a request, or
+     * until calls next return to the nearest member.
+     */
     void avoid(long nowNanos, Endpoint endpoint) {
         notLeading(endpoint);
         if (book.has(endpoint)) avoided |= 1L << endpoint.index();
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
-    /** Periodically sends calls back to the nearest member, unless that is unresponsive. */
+    /** Periodically undoes a failover, so that calls prefer the first configured endpoint. */
     void returnIfDue(long nowNanos) {
         if (nextReturnNanos.isPresent()) {
             if (nowNanos - nextReturnNanos.getAsLong() < 0) return;
@@ -486,7 +490,7 @@ public final class Routing {
         avoided &= ~(1L << endpoint.index());
     }
 
-    /** Forgets the leader if it is this endpoint, which has turned out not to serve as one. */
+    /** Forgets the cached leader if it is this endpoint. */
     void notLeading(Endpoint endpoint) {
         if (isLeader(endpoint)) {
             leader = null;
@@ -504,12 +508,10 @@ public final class Routing {
         return jittered(bounded);
     }
 
-    /** A call has stopped waiting. */
     void pauseEnded() {
         waiting--;
     }
 
-    /** Whether any call waits for a leader. */
     boolean anyoneWaits() {
         return waiting > 0;
     }

@@ -45,7 +45,7 @@ public sealed interface WatchInput<E> {
     /** The stream has ended in another way, perhaps because of {@link WatchEffect.Abandon}. */
     record Broken<E>(String message) implements WatchInput<E> {}
 
-    /** The caller takes responses again after a pause, so the wait for the next one begins now. */
+    /** The caller has resumed reading, so the timeout for a silent stream starts again. */
     record Listening<E>() implements WatchInput<E> {}
 
     /**

@@ -93,7 +93,10 @@ public final class WatchMachine<E> {
         return next;
     }
 
-    /** The cluster that the watch is bound to: in another, the same revisions are other changes. */
+    /**
+     * The id of the cluster in which the watch began. It must not resume in another cluster, where
+     * the same revisions mean different changes.
+     */
     public long clusterId() {
         return hasBegun ? clusterId : routing.clusterId();
     }

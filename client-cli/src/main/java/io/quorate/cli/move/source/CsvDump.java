@@ -39,9 +39,9 @@ final class CsvDump {
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
     /**
-     * Matches a cell that seems to have swallowed the following rows. Many programs write
-     * tab-separated text without quoting, so a quote that seemed to open the cell may just be part
-     * of a value.
+     * Matches a cell that contains a line break and then a tab, and so seems to have swallowed the
+     * following rows. That happens if a value in unquoted tab-separated text begins with a quote,
+     * which the parser takes as opening a quoted cell.
      */
     private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");
 
@@ -80,8 +80,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // The parser has passed the line that was taken for the header without starting
-                    // a row there. So that line is inside a quoted cell, and may not be the header.
+                    // No row starts at the line that was detected as the header. So that line is
+                    // inside a quoted multi-line cell, and may not be the header.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }

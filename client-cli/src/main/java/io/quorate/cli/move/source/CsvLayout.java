@@ -33,8 +33,8 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the line that was taken for the header may really be data: the format allows a table
-     * without a header, and an earlier line already has two or more cells.
+     * Whether the detected header line may really be a data row. That is so if the format allows a
+     * table without a header, and an earlier line already looks like a key and a value.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

@@ -150,8 +150,8 @@ public final class DumpFile implements Source {
 
     private List<String> parse(JsonParser json, Entry.Sink sink) throws IOException {
         try {
-            // Empty input means that the program that wrote it failed: even an empty store has a
-            // dump.
+            // Refuse empty input: the program that wrote the dump must have failed, since even the
+            // dump of an empty store has some content.
             if (json.nextToken() == null) throw invalid(" is empty");
             if (format != DumpFormat.REDIS) {
                 var dump = new ObjectDump(json, format, sink);

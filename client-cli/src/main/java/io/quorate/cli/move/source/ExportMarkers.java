@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.JsonParser;
  */
 public final class ExportMarkers {
 
-    /** The version of the export format. */
     public static final int FORMAT = 1;
 
     /** The JSON field that marks an export line whose key has a further value on the next line. */
@@ -50,7 +49,10 @@ public final class ExportMarkers {
         keys++;
     }
 
-    /** A lease's id, prefixed by its export's number: two exports may use one id differently. */
+    /**
+     * A name for a lease that is unique in the dump: the number of the current export, and the
+     * lease's id. Two exports in one dump may use the same id for different leases.
+     */
     String leaseName(String id) {
         return id.isEmpty() ? id : exports + "/" + id;
     }

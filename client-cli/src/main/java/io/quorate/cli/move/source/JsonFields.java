@@ -69,7 +69,7 @@ public final class JsonFields {
         return has(name) && text(name).equals("true");
     }
 
-    /** Whether the object has the field, even as null, which still identifies the dump's format. */
+    /** Whether the object has the field, even as null. Used to detect the dump's format. */
     boolean mentions(String name) {
         return has(name) || nulls.contains(name);
     }

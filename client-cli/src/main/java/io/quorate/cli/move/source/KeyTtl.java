@@ -1,6 +1,5 @@
 package io.quorate.cli.move.source;
 
-/** The time to live of a key. */
 public sealed interface KeyTtl {
 
     KeyTtl ENDLESS = new Endless();

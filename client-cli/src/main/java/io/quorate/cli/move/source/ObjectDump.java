@@ -38,7 +38,7 @@ final class ObjectDump {
     private final Entry.Sink sink;
     private final ExportMarkers frame = new ExportMarkers();
 
-    /** The Consul namespace of each key. All keys fit in memory, as they do in Consul. */
+    /** The Consul namespace of each key. Consul keeps all keys in memory, so this can too. */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
     /** The values read so far of the current key. A quorum keyspace exports a line for each. */

@@ -22,7 +22,7 @@ final class RawBytesDecoder extends CharsetDecoder {
 
     private static final int CARRIER = 0xDC00;
 
-    /** The lone surrogates that stand for raw bytes. Halves of valid pairs do not match. */
+    /** Matches a lone surrogate, which stands for a raw byte. Valid pairs do not match. */
     private static final Pattern CARRIED = Pattern.compile("[\\x{DC80}-\\x{DCFF}]");
 
     private final CharsetDecoder strict = UTF_8.newDecoder();

@@ -47,9 +47,9 @@ public interface TtlLookup {
     }
 
     /**
-     * The TTL of a key whose lease has ended since the revision that is being copied. If a client
-     * has put the key again, its current TTL is used. If that new lease is gone too, the TTL is
-     * unknown.
+     * The TTL for a key whose lease at the copied revision no longer exists. If the key is gone
+     * too, it has expired. If a client has put the key again, its current TTL is used; that is
+     * unknown if the new lease is also gone.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());

@@ -68,7 +68,7 @@ public abstract class NodeRunner {
     /** Whether the node is running or paused. */
     public abstract boolean isAlive();
 
-    /** Kills the node as SIGKILL does. Waits for the exit of an embedded node only. */
+    /** Kills the node as SIGKILL does. Waits for its exit only if it runs in this JVM. */
     public abstract void kill();
 
     /** Kills the node if it runs. Waits for its exit, even if this thread is interrupted. */
@@ -175,7 +175,7 @@ public abstract class NodeRunner {
         }
     }
 
-    /** The sum of a metric over all labels, if this page of metrics has it. */
+    /** Sums a metric over all its labels in a Prometheus text page. Empty if the page lacks it. */
     public static OptionalDouble sum(String name, String metrics) {
         return metrics.lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))

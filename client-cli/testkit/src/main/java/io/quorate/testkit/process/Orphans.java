@@ -22,8 +22,8 @@ public final class Orphans {
      * @param argument what the commands know as {@code $1}
      */
     public static Process atTheEnd(String commands, String argument) {
-        // The shell's read returns when this JVM exits. The trap lets the shell survive signals
-        // sent to the process group.
+        // The shell blocks in 'read' until this JVM exits and so closes the shell's input. The trap
+        // lets the shell survive signals sent to the process group.
         String script = "trap '' HUP INT TERM; read -r end; " + commands;
         try {
             return new ProcessBuilder("sh", "-c", script, "sh", argument)

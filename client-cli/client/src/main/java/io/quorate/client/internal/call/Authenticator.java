@@ -22,12 +22,15 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Authenticator {
 
-    /** The timeout of a sign-in. It outlasts a short call, so that the next call has a token. */
+    /**
+     * The timeout of a sign-in. A slow sign-in continues after the call that started it has timed
+     * out, so that the next call has a token.
+     */
     private static final long SIGN_IN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * How long the failure of a sign-in is cached. This exceeds the backoff of calls, so a wrong
-     * password is not tried again for each call.
+     * How long the failure of a sign-in is cached. It is longer than the backoff of a call, so that
+     * each retry does not send a wrong password again.
      */
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -62,8 +65,8 @@ public final class Authenticator {
         }
 
         /**
-         * Whether both send the same header. While authentication is disabled, each sign-in creates
-         * a new object with the same empty header.
+         * Whether both credentials send the same header. Identity is not enough: while
+         * authentication is disabled, each sign-in creates a new object with the same empty header.
          */
         boolean isSameAs(Bearer other) {
             return header.equals(other.header);
@@ -113,7 +116,7 @@ public final class Authenticator {
         return bearer;
     }
 
-    /** Why the client has no token yet. Unless the reason is transient, it fails the call. */
+    /** Why the client has no auth token yet. Calls fail with this unless it is transient. */
     public Failure whyNone() {
         Failure why = signIn.map(CallMachine::failureSoFar).orElseGet(failure::orElseThrow);
         String facts = why.message().isEmpty() ? "no answer in time" : why.message();
@@ -144,8 +147,8 @@ public final class Authenticator {
         var call =
                 new UnaryCall<>(
                         core.routes.first, AuthGrpc.getSignInMethod(), request, machine, handler);
-        // Start the sign-in in a later task: the call that needs the token is in the middle of a
-        // state machine step, and the end of the sign-in would wake it.
+        // Start the sign-in in a later task. The call that needs the token is in the middle of a
+        // state machine step, and a sign-in that ended at once would re-enter that machine.
         core.loop.executeLater(call.asBackground().withoutCredential().timed());
     }
 
@@ -165,9 +168,9 @@ public final class Authenticator {
 
     /**
      * Handles a failed sign-in. The client continues anonymously if authentication is disabled or
-     * the server's release lacks it. A client that is already anonymous stays so after any failure,
-     * until a member rejects it: authentication is enabled before users can be added, so its user
-     * may not exist yet.
+     * unsupported. A client that is already anonymous stays so after any other failure too, until a
+     * member rejects its calls. Its user may not exist yet, because users can be added only after
+     * authentication is enabled.
      */
     private void signInFailed(Failure why) {
         long nowNanos = System.nanoTime();

@@ -64,7 +64,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
     /**
      * Creates a batch stream, which opens its gRPC stream on first use.
      *
-     * @param kind decides to which member its streams go
+     * @param kind the kind of call, which decides the member that the stream goes to
      */
     BatchStream(GroupHandle group, CallKind kind) {
         this.core = group.core;
@@ -99,16 +99,17 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
     }
 
     /**
-     * Opens a new stream, because a stream's credential and epoch are fixed when it opens. The old
-     * stream has all its results, and the new one goes to the same member. So no operation is
-     * repeated or reordered, and the state machine need not know.
+     * Replaces the stream after the client's credential or the cluster's epoch has changed, since a
+     * stream sends both only when it opens. The old stream has returned all its results, and the
+     * new one goes to the same member. So no operation is repeated or reordered, and the state
+     * machine is not told.
      */
     private void replace(long nowNanos, Stream old, Authenticator.Bearer bearer) {
         old.finish();
         begin(nowNanos, old.link, old.routeHeaders, bearer);
     }
 
-    /** Whether a new call should take another stream, because it would wait here. */
+    /** Whether this stream has stopped responding, so that new calls should use another one. */
     boolean isStuck() {
         return machine.isStuck();
     }
@@ -255,10 +256,10 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
         }
 
         /**
-         * The credential for a replacement stream, if the credential or the epoch has changed.
-         * Asking also renews the token of a client that uses only streams. Empty until this stream
-         * has sent a batch, and while the connection is down: the state machine handles
-         * reconnecting, with a timeout.
+         * The credential with which to reopen this stream, if the credential or the epoch has
+         * changed. This call also triggers the renewal of an expiring token, which a client that
+         * uses only streams depends on. Empty before the stream's first batch, and while the
+         * connection is down, since the state machine handles reconnects.
          */
         Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
             if (!isUsed || isEnding) return Optional.empty();

@@ -32,9 +32,9 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
                     LeaderHint.NONE);
 
     /**
-     * The minimum bytes that each compare or operation of a transaction counts toward a batch's
-     * size. This limits how many a batch holds: the leader sends no heartbeat while it parses and
-     * checks them.
+     * Each compare or operation of a transaction counts as at least this many bytes of a batch.
+     * That limits their number in a batch, because the leader sends no heartbeat while it parses
+     * and checks them.
      */
     private static final int TXN_PART_BYTES_MIN =
             PipelineMachine.BATCH_BYTES_MAX / PipelineMachine.BATCH_OPERATIONS_MAX;
@@ -125,8 +125,9 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
     }
 
     /**
-     * The operation as sent to a member that may lack the writes of an earlier stream: a get
-     * becomes linearizable, unless it reads at a past revision.
+     * The operation with a get upgraded to linearizable, unless it reads at a past revision. Used
+     * when the pipeline has moved to another member, which may not have applied its earlier writes
+     * yet.
      */
     PipelineOperation linearizableOperation() {
         RequestContext asked = operation.getGet().getContext();

@@ -94,7 +94,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return over.channel().newCall(method, CallOptions.DEFAULT);
     }
 
-    /** Whether the attempt that begins now asks for a response at once. */
+    /** Whether a new attempt asks gRPC for a response at once, before the caller wants one. */
     protected boolean wantsResponse() {
         return true;
     }

@@ -34,13 +34,13 @@ public abstract class CallerTask implements LoopTask {
         step.ifPresent(LoopTask::cancel);
     }
 
-    /** Runs the next step, which {@link #cancel} ends from now on. */
+    /** Runs the next step of the call, and makes it the step that {@link #cancel} cancels. */
     protected final void start(LoopTask next) {
         step = Optional.of(next);
         next.run();
     }
 
-    /** Continues with the result of a lookup, at once if that is known. */
+    /** Passes a lookup's result to {@code then}: at once if cached, or else when it arrives. */
     protected final <T> void await(
             SharedLookup<T> lookup,
             long deadlineNanos,

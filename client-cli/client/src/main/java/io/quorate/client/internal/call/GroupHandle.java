@@ -26,9 +26,9 @@ public final class GroupHandle {
     private static final int PIPES_MAX = 8;
 
     /**
-     * The most registrations that one client holds with a group. All clients share the group's
-     * table of registrations, so one client takes only a few slots, however often its user asks for
-     * one.
+     * The most exactly-once registrations that one client holds with a group. The group's table of
+     * registrations is limited and shared by all clients, so beyond this number the client reuses
+     * its own.
      */
     private static final int REGISTRATIONS_MAX = 16;
 
@@ -45,15 +45,15 @@ public final class GroupHandle {
     public final Set<LeaderWaiter> waiting = new LinkedHashSet<>();
     private final Map<CallKind, List<BatchStream>> pipes = new EnumMap<>(CallKind.class);
 
-    /** The registrations, including pending ones, because any number of calls may come at once. */
+    /** The exactly-once registrations. Pending ones count too, as many calls may come at once. */
     private final ArrayDeque<SharedLookup<Registration>> registrations = new ArrayDeque<>();
 
     private boolean isRing;
     private boolean hasEnded;
 
     /**
-     * The headers that ask a non-leader to redirect rather than forward, encoded once for the
-     * cluster {@link #directClusterId}. Calls get copies.
+     * The cached headers that ask a follower to redirect the client instead of forwarding the call.
+     * They are encoded for the cluster {@link #directClusterId}, and each call gets a copy.
      */
     private Metadata direct;
 
@@ -68,8 +68,8 @@ public final class GroupHandle {
     }
 
     /**
-     * Whether this is a quorum keyspace's ring. A ring has no leader, so the client treats the
-     * member that answered its last write as one.
+     * Whether this group is a quorum keyspace. That has no leader, so the client sends its calls to
+     * the member that answered its last write.
      */
     public boolean isRing() {
         return isRing;
@@ -89,7 +89,10 @@ public final class GroupHandle {
         hasEnded = true;
     }
 
-    /** A new exactly-once registration, or a shared one at the limit. It registers on first use. */
+    /**
+     * Returns a new exactly-once registration or, once the client has the maximum number, reuses an
+     * existing one. A new one contacts the group when it is first used.
+     */
     public SharedLookup<Registration> takeRegistration() {
         registrations.removeIf(Registration::hasExpired);
         SharedLookup<Registration> next =

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Discovers the members' addresses while the client is in use. So it finds members that have moved,
- * even if none of them leads, and even if none stays at a configured address. It also finds out
- * when a silent endpoint answers again. An unused client asks nothing. Owned by the event loop.
+ * Polls for the members' addresses while the client is in use. So the client finds members that
+ * have moved, even if none is the leader or still has a configured address. It also detects when an
+ * unresponsive endpoint is back. An idle client does not poll. Owned by the event loop.
  */
 final class MemberDiscovery {
 
@@ -69,8 +69,8 @@ final class MemberDiscovery {
     }
 
     /**
-     * Probes unresponsive endpoints, so that no user's call has to find out whether they are back.
-     * The responses may be stale, and are ignored.
+     * Sends a status request to each unresponsive endpoint, so that no user's call has to find out
+     * whether it is back. The content of the response may be stale, and is ignored.
      */
     private void probeSilent() {
         long deadline = System.nanoTime() + INTERVAL_NANOS;

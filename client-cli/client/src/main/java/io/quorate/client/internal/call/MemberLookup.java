@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds a connection on which a given member answers. It tries the member's own address, then the
- * client's endpoints, and sends a status request on each to see who is there. Any other member is
- * asked to forward. If it cannot, the lookup reconnects, because a load balancer may then pick the
- * right member. Runs on the event loop.
+ * Finds a connection that reaches a given member. It tries the member's own address, then the
+ * client's endpoints, and sends a status request on each to learn who answers. If another member
+ * answers, that one is asked to forward requests. If it cannot, the lookup reconnects, because a
+ * load balancer may then pick the right member. Runs on the event loop.
  */
 final class MemberLookup {
 
@@ -31,14 +31,14 @@ final class MemberLookup {
     private static final long HEDGE_NANOS = 500_000_000L;
 
     /**
-     * The initial limit on reconnects. It applies until some member answers; the limit then grows
-     * with the cluster's size.
+     * How often a lookup may reconnect until some member answers. After that, the limit grows with
+     * the cluster's size.
      */
     private static final int REDIALS_FIRST = 3;
 
     /**
-     * The limit on reconnects, as a multiple of the cluster's size. A load balancer that picks
-     * members at random misses the wanted one in all of them with a chance of 2 percent.
+     * A lookup may reconnect this many times for each member of the cluster. The chance that a
+     * random load balancer never picks the wanted member is then about 2 percent.
      */
     private static final int ROUNDS_MAX = 4;
 
@@ -184,9 +184,9 @@ final class MemberLookup {
         }
 
         /**
-         * Accepts this connection if the wanted member answered on it; a member of an older release
-         * answers itself instead of forwarding. If another lookup has found a connection meanwhile,
-         * that one is kept, because replacing it would leak it.
+         * Accepts this connection if the wanted member answered on it. That needs a check, because
+         * a member of an older release answers itself instead of forwarding. If another lookup has
+         * found a connection meanwhile, that one is kept, because replacing it would leak it.
          */
         private void end(StatusResponse status) {
             boolean hasAnother = !core.memberLinks.known(target).orElse(path).equals(path);

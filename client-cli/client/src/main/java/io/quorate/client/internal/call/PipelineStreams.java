@@ -18,11 +18,11 @@ public final class PipelineStreams {
     private boolean isClosed;
 
     /**
-     * The stream to an operation's group.
+     * The pipeline's stream to the group {@code to}.
      *
-     * @param turn the operation's place in the order of the client's calls
-     * @throws NotSentException if the operation would be out of order, because a later one has
-     *     already been routed to that group
+     * @param turn a counter that orders the client's calls by their start
+     * @throws NotSentException if a later operation has already been sent to that group, so that
+     *     this one would be out of order
      */
     public synchronized BatchStream of(GroupHandle to, long turn) {
         if (isClosed) throw new NotSentException(Reason.CANCELLED, "the pipeline is closed");

@@ -74,8 +74,8 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
     }
 
     /**
-     * Sends the batch, or fails it if there is no connection: its requests say how much time is
-     * left, which would be wrong after waiting for one.
+     * Sends the batch, or fails it at once if there is no connection. It cannot wait for one,
+     * because each request states its remaining timeout, which would be outdated by then.
      */
     void send() {
         if (haveAllEnded()) return;

@@ -5,11 +5,11 @@ import io.quorate.v1.KeyspaceRoute;
 import java.util.Optional;
 
 /**
- * Decides whether a call follows a route (the group of a keyspace) that a member reports. A
- * partitioned member may report the route of a deleted keyspace, so the call asks other members
- * first. If none can confirm a route, group 1, which stores the routes, has no majority. The call
- * then follows the newest route, so that the other groups and the rings stay available. Owned by
- * the event loop.
+ * Decides whether a call trusts a member's report of which group holds a keyspace (a route). A
+ * partitioned member may report the route of a deleted keyspace. So if a route is unconfirmed, the
+ * call asks other members first. If none can confirm it, then group 1, which stores all routes, has
+ * no majority. The call then uses the newest route reported, so that keyspaces outside group 1 stay
+ * available. Owned by the event loop.
  */
 public final class RouteCheck {
 
@@ -39,9 +39,9 @@ public final class RouteCheck {
             responses = 0;
             firstNanos = nowNanos;
         }
-        // A route to a deleted group is known to be stale only if it is marked unconfirmed.
-        // Otherwise it may be current: group 1 keeps the route until it frees the keyspace's name,
-        // and older releases never set the mark.
+        // A route to a deleted group is certainly stale only if the member marked it as
+        // unconfirmed. Without the mark it may be current: group 1 keeps the route until the
+        // deletion is complete, and older releases never set the mark.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);
@@ -55,7 +55,7 @@ public final class RouteCheck {
         return Optional.of(route);
     }
 
-    /** Whether the call follows a route, which the client then remembers. */
+    /** Returns whether to trust a route that a member reported, and caches it if so. */
     public boolean learns(KeyspaceRoute route) {
         Optional<KeyspaceRoute> followed = decide(System.nanoTime(), route);
         followed.ifPresent(routes::learn);

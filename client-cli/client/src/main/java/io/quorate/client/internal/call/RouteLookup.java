@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds a keyspace's group by asking group 1 to describe the keyspace; both a response and a
- * redirect name the group. The first attempts are always linearizable, because a partitioned member
- * may still know a deleted keyspace.
+ * Finds a keyspace's group by asking group 1 to describe the keyspace. Either the response or a
+ * redirect names the group. The first attempts are always linearizable reads, because a partitioned
+ * member may still list a deleted keyspace.
  */
 final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
 
@@ -92,7 +92,10 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
         found.accept(core.routes.groupOf(route.build()));
     }
 
-    /** Takes the group from a redirect. A server too old to describe keyspaces has only group 1. */
+    /**
+     * Treats two failures as results. A redirect names the keyspace's group. And a server too old
+     * to describe keyspaces has them all in group 1.
+     */
     @Override
     protected void failed(Failure why) {
         if (elsewhere.isPresent()) found.accept(core.routes.groupOf(elsewhere.get()));

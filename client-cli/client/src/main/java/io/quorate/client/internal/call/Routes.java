@@ -32,7 +32,7 @@ public final class Routes {
     private final Map<Integer, GroupHandle> others = new HashMap<>();
     private final Map<String, SharedLookup<Integer>> keyspaces = new HashMap<>();
 
-    /** For each keyspace name, the last group that was deleted with a keyspace of that name. */
+    /** For each keyspace name, the highest group number of a deleted keyspace with that name. */
     private final Map<String, Integer> ofEndedGroups = new HashMap<>();
 
     private long clusterId;
@@ -72,7 +72,7 @@ public final class Routes {
         return of(keyspace).known();
     }
 
-    /** The cached lookup of a keyspace's group, which works without a majority. */
+    /** Finds a keyspace's group, and caches the result. Works even if group 1 has no majority. */
     public SharedLookup<Integer> of(String keyspace) {
         purgeOutdated();
         return keyspaces.computeIfAbsent(keyspace, name -> lookUp(name, ConsistencyLevel.EVENTUAL));
@@ -118,8 +118,8 @@ public final class Routes {
     }
 
     /**
-     * Forgets a keyspace's cached group after that group denied holding it. Unless it is group 1,
-     * the group must have been deleted with its keyspace.
+     * Forgets a keyspace's cached group after that group has answered that it does not hold the
+     * keyspace. Any group but group 1 holds only one keyspace, so it is also recorded as deleted.
      */
     public void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();

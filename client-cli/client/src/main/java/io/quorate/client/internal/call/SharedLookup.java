@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 public final class SharedLookup<T> {
 
     /**
-     * How long a call waits past its deadline for the lookup's error, which says more than a
-     * timeout.
+     * How long a call keeps waiting after its deadline, in case the lookup fails. The lookup's
+     * error is more informative than a timeout.
      */
     private static final long GRACE_NANOS = 20_000_000L;
 
@@ -97,8 +97,8 @@ public final class SharedLookup<T> {
     }
 
     /**
-     * Handles a failed lookup. It is repeated for calls that began to wait after its request was
-     * sent, because the error may be outdated for them.
+     * Handles a failed lookup. Calls that began to wait after the request was sent get a new
+     * request, because the error may be outdated for them.
      */
     private void requestFailed(List<Waiter> callers, Failure why) {
         for (Waiter each : isRetried.test(why.reason()) ? expiredWaiters() : callers) {

@@ -19,7 +19,6 @@ final class CallbackThreads implements Executor {
     /** A thread is added when tasks are queued and none has finished for this long. */
     private static final long STALL_MS = 10;
 
-    /** The maximum size of the thread pool. */
     private static final int THREADS_MAX = 1_000;
 
     /** How long an idle thread stays. */
@@ -76,8 +75,8 @@ final class CallbackThreads implements Executor {
     }
 
     /**
-     * Adds a thread. Counts from the actual pool size if that exceeds the core size, as it does
-     * when blocked threads remain after the pool was shrunk.
+     * Adds a thread by raising the pool's core size above its current number of threads. That
+     * number can exceed the core size, when blocked threads remain after the pool was shrunk.
      */
     private void addThread() {
         int threads = Math.max(pool.getCorePoolSize(), pool.getPoolSize());

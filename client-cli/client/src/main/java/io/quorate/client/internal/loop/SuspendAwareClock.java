@@ -34,7 +34,8 @@ public final class SuspendAwareClock {
 
     /** Nanoseconds; never goes back. */
     public synchronized long nanos() {
-        // Read in this order, so that a thread pause in between does not look like a suspension.
+        // Read the monotonic clock last. If this thread stalls between the two reads, the delay
+        // then does not look like a suspension of the machine.
         long passed = sinceBoot.getAsLong();
         long ran = monotonic.getAsLong();
         aheadNanos = Math.max(aheadNanos, passed - ran);

@@ -14,8 +14,8 @@ final class BufferAllocator extends PooledByteBufAllocator {
     private static final int SMALL_BYTES_MAX = 1 << 10;
 
     /**
-     * The initial buffer size for a call's HTTP/2 headers, for which Netty requests no size. Most
-     * headers take one byte.
+     * The initial size of the buffer for a call's HTTP/2 headers; Netty does not specify one. HPACK
+     * compresses most headers to one byte.
      */
     private static final int HEADERS_BYTES = 64;
 

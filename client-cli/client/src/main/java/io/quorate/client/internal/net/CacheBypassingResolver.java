@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 public final class CacheBypassingResolver implements HostNames {
 
     /**
-     * How many letters vary in case. Five give 31 other spellings, so each has expired from the
-     * JVM's cache before it is reused.
+     * How many letters of a host name vary in case. Five give 31 other spellings, one for each
+     * second. So a spelling has left the JVM's 30-second DNS cache before it is used again.
      */
     private static final int LETTERS_MAX = 5;
 

@@ -24,7 +24,8 @@ final class EndpointName {
         HostNames hostNames = links.settings.hostNames();
         List<InetAddress> found =
                 bypassesCache ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
-        // Count one address family only: a dual-stack member has an address in each.
+        // Use the addresses of one IP version only. A member with both an IPv4 and an IPv6 address
+        // would otherwise count as two members.
         List<String> members =
                 found.stream()
                         .filter(each -> each.getClass() == found.get(0).getClass())

@@ -27,8 +27,8 @@ final class GrpcNameResolver extends NameResolver {
     static final Args.Key<LastKnown> NAMES = Args.Key.create("quorate-names");
 
     /**
-     * Falls back on the addresses that a channel's name had last. A failed lookup would close a
-     * healthy connection, or leave the channel without one when it connects again. Thread-safe.
+     * Looks a name up, and returns its last known addresses if the lookup fails. Given the error,
+     * gRPC would close a healthy connection, or have no address to reconnect to. Thread-safe.
      */
     static final class LastKnown {
 

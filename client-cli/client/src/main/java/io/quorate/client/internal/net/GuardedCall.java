@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * A call that passes through a user's interceptors, and ends as if its connection broke when one of
- * them throws. Otherwise it might never end. Or a stream might go on without one of its batches,
- * whose operations would then get the results of the next. Runs on the client's event loop.
+ * Wraps a call that passes through a user's interceptors. If an interceptor throws, the call fails
+ * as if its connection broke. Otherwise the call might hang, or a stream might lose a batch and
+ * then match later results to the wrong operations. Runs on the client's event loop.
  */
 final class GuardedCall<Q, R> extends ClientCall<Q, R> {
 

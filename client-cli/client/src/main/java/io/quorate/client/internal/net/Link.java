@@ -49,7 +49,7 @@ public final class Link {
     /** The least time between two DNS lookups of a name. */
     static final long RESOLVE_INTERVAL_NANOS = 250_000_000L;
 
-    /** The connect timeout. With Netty's 30 s, a vanished address would delay the next lookup. */
+    /** The connect timeout. Netty's 30 s on a dead address would delay the next DNS lookup. */
     private static final int CONNECT_MILLIS_MAX = 2_000;
 
     /** The silence after which a connection with calls is pinged, and the timeout of that ping. */
@@ -168,8 +168,8 @@ public final class Link {
     }
 
     /**
-     * Reports a failed attempt to the {@code Reconnector}, if this link has one. Call it after the
-     * group's routing has recorded the failure.
+     * Reports a failed attempt to the link's {@code Reconnector}, if it has one. That consults the
+     * group's routing, so record the failure there first.
      */
     public void failed(Routing group, long beganNanos, long nowNanos) {
         reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
@@ -209,8 +209,9 @@ public final class Link {
     }
 
     /**
-     * Cancels a call. If its connection is gone, cancelling does nothing, and gRPC ends the call
-     * only after the responses that it still holds. So the listener may get these first.
+     * Cancels a call, and requests all its buffered responses. If the connection is already gone,
+     * gRPC ignores the cancellation, and ends the call only after it has delivered those responses.
+     * So the listener may still receive some.
      */
     public static void cancel(ClientCall<?, ?> call) {
         call.cancel("given up by the caller", null);

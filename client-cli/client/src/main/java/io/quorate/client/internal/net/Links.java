@@ -15,7 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /** All connections of one client, by endpoint. Owned by the event loop. */
 public final class Links {
 
-    /** The most addresses in {@link #names}. The routing has forgotten older ones by then. */
+    /**
+     * The most addresses whose DNS name is kept in {@link #names}. It is well above the size of the
+     * client's endpoint table, so the oldest entries are no longer in use.
+     */
     private static final int NAMES_MAX = 4 * Routing.ADDRESSES_MAX;
 
     final ClientSettings settings;
@@ -29,8 +32,8 @@ public final class Links {
     final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
     /**
-     * The DNS name that each address came from, for names that cover several members. TLS verifies
-     * certificates against that name, because the user never gave the addresses.
+     * The DNS name from which each IP address was resolved, for names that cover several members.
+     * TLS checks a member's certificate against that name, since it is what the user configured.
      */
     final Map<String, String> names = new LinkedHashMap<>();
 

@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Keeps secrets off a plaintext connection that leaves this machine. An attempt that carries a
- * secret fails as if the address were unreachable. If a member redirected the client to that
- * address, the member then forwards the call instead.
+ * secret fails as if the address were unreachable. If the address came from a redirect, the client
+ * then asks the redirecting member to forward the call instead.
  *
  * @param hasCredentials whether every call of the client has a secret
  * @param loop runs a task on the event loop, after the current one

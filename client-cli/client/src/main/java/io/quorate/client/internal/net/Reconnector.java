@@ -11,15 +11,18 @@ import io.quorate.client.core.Routing;
  */
 final class Reconnector {
 
-    /** The sustained interval between reconnects, as gRPC keeps each old connection for 5 s. */
+    /**
+     * The average time between reconnects, at the highest allowed rate. The rate is limited because
+     * gRPC keeps each old connection open for 5 s.
+     */
     private static final long PACE_NANOS = 1_000_000_000L;
 
     /** How many reconnects may happen in a burst after a quiet period. */
     private static final int BURST = 4;
 
     /**
-     * The first handshake timeout, which doubles on each retry. It is needed because a load
-     * balancer accepts connections even for a paused member.
+     * The initial timeout of a connection's handshake; it doubles on each retry. The connect
+     * timeout is not enough, because a load balancer accepts connections even for a frozen member.
      */
     private static final long HANDSHAKE_NANOS = 1_000_000_000L;
 

@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Asks the system for the addresses of a name, past the JVM's cache. Java has no call for that, so
- * this runs {@code getent}, which follows the same rules as the JVM: the hosts file, DNS and its
- * search domains.
+ * Resolves a host name through the operating system, bypassing the JVM's DNS cache. Java has no
+ * call for that, so this runs {@code getent}, which follows the same rules as the JVM: the hosts
+ * file, DNS and its search domains.
  */
 final class SystemLookup {
 

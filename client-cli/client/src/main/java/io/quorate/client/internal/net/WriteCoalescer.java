@@ -26,7 +26,6 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     /** The initial size of a coalesced buffer; small, as a full socket may queue many. */
     private static final int FIRST_BYTES = 512;
 
-    /** The greatest size of a gathered buffer. */
     private static final int GATHERED_BYTES_MAX = 32 << 10;
 
     private boolean hasFlushed;
@@ -57,8 +56,9 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Moves this handler above the TLS handler, which gRPC adds later; the handshake is the first
-     * flush. The TLS handler would coalesce the buffers too, but at a greater cost.
+     * Moves this handler so that writes reach it before the TLS handler, which gRPC adds after it.
+     * Called at the first flush, which is the TLS handshake. The TLS handler would coalesce the
+     * buffers too, but at a greater cost.
      */
     private void moveAboveTls(ChannelPipeline pipeline) {
         ChannelHandlerContext tls = pipeline.context(SslHandler.class);

@@ -27,7 +27,7 @@ public record GroupLeg(
         long deadlineNanos,
         Optional<RoutedCall<?>> router) {
 
-    /** A number that orders rerouted calls by their start; 0 for a call that is never rerouted. */
+    /** The call's position in the start order of all calls; 0 if it cannot be rerouted. */
     public long turn() {
         return router.isPresent() ? router.get().turn : 0;
     }

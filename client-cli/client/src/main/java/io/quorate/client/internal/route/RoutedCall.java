@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Routes a call to the group of its keyspace. If a group answers that the keyspace is not there,
- * and did nothing, the call is remade for the group that has it now. No group but group 1 is asked
- * twice. Runs on the client's event loop.
+ * Routes a call to the consensus group of its keyspace. If a group refuses the call because it does
+ * not hold the keyspace, the call is sent to the group that holds it now. Only group 1, which
+ * stores the routes, may be asked more than once. Runs on the client's event loop.
  *
  * @param <C> the call within one group
  */
@@ -81,8 +81,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to send the call to group 1 without looking up the keyspace's group. The client does
-     * not guess under load, when a wrong guess would get many calls refused.
+     * Whether to send the call to group 1 without looking up the keyspace's group. Under load the
+     * client does the lookup instead, because a wrong guess would get many calls refused.
      */
     private boolean triesFirstGroup() {
         return switch (mode) {
@@ -121,9 +121,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether a call goes to group 1 although its keyspace no longer exists. All keyspaces of group
-     * 1 share its leases and history, which therefore outlive them. False if the keyspace had its
-     * own group.
+     * Whether to send a call to group 1 after the lookup found no such keyspace. The leases and the
+     * history of group 1 are shared by its keyspaces, so calls about them still work after one is
+     * deleted. False if the keyspace had its own group.
      */
     private boolean firstGroupStandsIn(Failure why) {
         boolean isMissing =
@@ -146,8 +146,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         if (given.isPresent()) return false;
         int asked = group.number;
         boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
-        // "Lease not found" may mean that the keyspace has moved to another group. A lease request
-        // names no keyspace, so group 1 cannot report the move.
+        // "Lease not found" from group 1 may mean that the cached route is stale, and the keyspace
+        // is now in another group. A lease request names no keyspace, so group 1 cannot redirect
+        // it.
         boolean mayBeOld =
                 asked == Floors.FIRST_GROUP
                         && mode == RoutingMode.KNOWN
@@ -158,8 +159,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
                 isMissing && asked == Floors.FIRST_GROUP && core.routes.known(keyspace).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
-        // Let the call ask group 1 again: the group that it redirected to was deleted, and the
-        // keyspace may have been recreated in group 1.
+        // Let the call ask group 1 again. The group that just refused the call was deleted with its
+        // keyspace, and the keyspace may have been recreated in group 1.
         if (asked != Floors.FIRST_GROUP) refusals.remove(Floors.FIRST_GROUP);
         refusals.put(asked, why);
         group = null;

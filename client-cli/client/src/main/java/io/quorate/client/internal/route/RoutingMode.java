@@ -3,12 +3,13 @@ package io.quorate.client.internal.route;
 /** How a call is routed: how sure it must be of its keyspace's group before it is sent. */
 public enum RoutingMode {
     /**
-     * The request names the keyspace, so a wrong group refuses it. It tries the remembered group,
-     * or else group 1.
+     * The client sends the call to the keyspace's cached group, or else to group 1. That is safe
+     * because the request names its keyspace, so a wrong group refuses it.
      */
     GUESSED,
     /**
-     * As {@link #GUESSED}, but always tries group 1 first, which holds the list of all keyspaces.
+     * The client uses the keyspace's cached group, or else looks it up first. For a request that
+     * does not name its keyspace, or that must stay in order with others.
      */
     BY_DIRECTORY,
     /**
@@ -16,7 +17,7 @@ public enum RoutingMode {
      * keyspace, or must stay in order with others.
      */
     KNOWN,
-    /** The client looks the group up anew, because the request would do harm in a wrong one. */
+    /** The client bypasses its route cache, as the request would do harm in a wrong group. */
     CONFIRMED,
     /** As {@link #CONFIRMED}, but with no fallback to group 1 if the keyspace is missing. */
     EXISTING

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
  * A lock serializes the responses.
  */
 final class LockedTarget implements Target {
-    /** One kind of request. */
     interface Request {
         /** Sends it for a key, and later reports the kind of its failure, if it has one. */
         void send(int key, Consumer<Optional<String>> end);

@@ -123,7 +123,8 @@ public final class ZooKeeperStore {
     }
 
     /**
-     * The nearest that ZooKeeper has to a linearizable read. If the sync fails, so does the read.
+     * Sends a sync and then a get, which is ZooKeeper's closest equivalent to a linearizable read.
+     * If the sync fails, so does the get.
      */
     private void syncAndGet(int key, Consumer<Optional<String>> end) {
         client.sync(path(key), (_, _, _) -> {}, null);
