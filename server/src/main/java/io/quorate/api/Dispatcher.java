@@ -29,16 +29,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Does for each call what all calls need, in this order: check the headers, authenticate, route,
- * authorize, limit, and then serve or forward. The audit log follows the call throughout. Quorate's
+ * Runs the steps that every call needs, in this order: check the headers, authenticate, route,
+ * authorize, limit, and then serve or forward. It also records the call in the audit log. Quorate's
  * gRPC, etcd's API, the HTTP routes and the console all come through here.
  *
- * <p>Each call ends at the method of the same name in a service of its group: a put at {@code
- * api.kv.KvService.put}. Runs on the event loop.
+ * <p>A call is served by the service method of the same name, in the call's group. For example, a
+ * put reaches {@code api.kv.KvService.put}. Runs on the event loop.
  */
 public record Dispatcher(HeaderChecks checks, AccessControl access, Router router) {
 
-    /** A service whose calls at this port go through the dispatcher. */
+    /** Defines a gRPC service for one port, with every method handled by this dispatcher. */
     public ServerServiceDefinition bind(Port port, ServiceDescriptor service) {
         var bound = ServerServiceDefinition.builder(service);
         for (MethodDescriptor<?, ?> method : service.getMethods())
@@ -50,7 +50,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         return ServerMethodDefinition.create(method, handler(port, method));
     }
 
-    /** The entry for all calls of one method at one port. */
+    /** The gRPC handler that dispatches all calls of one method at one port. */
     public <Q, A> ServerCallHandler<Q, A> handler(Port port, MethodDescriptor<Q, A> method) {
         MethodSpec<Q> spec = MethodSpecs.of(method);
         return (call, headers) -> {
@@ -76,8 +76,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
     }
 
     /**
-     * The steps of one call, in the order in which they run. A step may wait for a token's
-     * verification or for a catch-up. What the client sends meanwhile waits in a queue.
+     * The steps of one call, in the order in which they run. A step may have to wait until a token
+     * is verified, or until this node has caught up with the leader. Whatever the client sends
+     * meanwhile is queued.
      */
     private final class Dispatch<Q, A> extends ServerCall.Listener<Q>
             implements AccessControl.OpenStream {
@@ -92,8 +93,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private final Deque<Runnable> steps = new ArrayDeque<>(4);
 
         /**
-         * The call's first request, kept until it is served. A call that streams responses keeps it
-         * longer, to authorize it again.
+         * The call's first request, kept until it is passed to the service. A server-streaming call
+         * keeps it to the end, so that it can be authorized again when rights change.
          */
         private Optional<Q> first = Optional.empty();
 
@@ -136,8 +137,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void read() {
-            // Stop counting the call as unauthenticated. An etcd call may have counted so because
-            // this node lagged and did not know its credential yet.
+            // Take the call off the limits for unauthenticated callers. An etcd call may have been
+            // put under them because this node lagged and did not know its credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             if (type != MethodType.UNARY) access.opened(this);
             // Ask for two requests, so that the service can report an error if a unary call sends a
@@ -234,8 +235,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         /**
-         * Authorizes a held request again if needed, since a client may delay its half-close while
-         * rights change.
+         * A call's single request is not served until the client half-closes. If rights have
+         * changed or the token has expired by then, the request is authorized again.
          */
         @Override
         public void onHalfClose() {
@@ -263,7 +264,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             request.ifPresent(its -> call.toService(service -> service.onMessage(its)));
         }
 
-        /** Forwards the call if another member must serve it. A call is forwarded only once. */
+        /** Forwards the call if another member must serve it, unless a peer has sent it. */
         private Optional<ServerCall.Listener<Q>> forward(Optional<Q> request) {
             if (port != Port.CLIENTS) return Optional.empty();
             return router.forward(spec, authorizer.group(), call, headers, request);
@@ -292,9 +293,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         /**
-         * A refusal promises that nothing without a response was done. So a stream whose requests
-         * have reached the service is ended as if its client had sent no more, and is refused after
-         * the service's last response.
+         * Refuses the call. A refusal tells the client that none of its unanswered requests took
+         * effect. So if a stream's requests have already reached the service, this half-closes the
+         * stream, and sends the refusal after the service's last response.
          */
         private void refuse(StatusRuntimeException why) {
             if (isOver) return;

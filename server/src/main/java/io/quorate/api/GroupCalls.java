@@ -6,15 +6,15 @@ import io.quorate.api.forward.LeaderForwarder;
 import java.util.List;
 import java.util.Optional;
 
-/** How one group or ring serves clients at this node. Runs on the event loop. */
+/** The gRPC services of one consensus group or ring at this node. Runs on the event loop. */
 public interface GroupCalls {
 
-    /** Its services. The node refuses the methods that they lack. */
+    /** The group's gRPC services. The node refuses any method that is not among them. */
     List<ServerServiceDefinition> services();
 
-    /** What forwards calls to its leader; empty for a ring, which has no leader. */
+    /** The forwarder of calls to the group's leader; empty for a ring, which has no leader. */
     Optional<LeaderForwarder> forwarder();
 
-    /** The group or the node is stopping. Ends streams after their responses. */
+    /** Called when the group or node stops. Ends each stream after its pending responses. */
     void stop();
 }

@@ -21,10 +21,12 @@ import java.util.function.Supplier;
  * The checks that refuse a call by its headers alone, before its caller is known. Runs on the event
  * loop.
  *
- * @param lostDisk the refusal of a node that has lost its disk. In a restored cluster such a node
- *     also has the wrong cluster id, but its callers should be told the real cause
- * @param isBeforeEpoch whether this node has not reached an epoch that a client has seen
- * @param pausedNanos how long the input that the loop reads now may have waited in its socket
+ * @param lostDisk the error to send if this node has lost its disk. In a restored cluster such a
+ *     node also has the wrong cluster id, but its callers should be told the real cause
+ * @param isBeforeEpoch whether this node has yet to reach an epoch (a count of restores and site
+ *     promotions) that a client has seen
+ * @param pausedNanos how long the data now being read may have waited in its socket while the event
+ *     loop was paused
  */
 public record HeaderChecks(
         long clusterId,
@@ -32,13 +34,13 @@ public record HeaderChecks(
         LongPredicate isBeforeEpoch,
         LongSupplier pausedNanos) {
 
-    /** How much of an invalid header the refusal repeats, in characters. */
+    /** How many characters of an invalid header the error message quotes. */
     private static final int ECHOED_CHARS_MAX = 16;
 
-    /** Throws the call's status if the call is refused. */
+    /** Throws a gRPC error if the call's headers fail a check. */
     void check(MethodSpec<?> spec, Metadata headers) {
         // Refuse a call meant for another cluster, as an address may have been reused. Older
-        // clients name no cluster.
+        // clients send no cluster id.
         String cluster = headers.get(ClusterHeader.KEY);
         if (cluster != null && !cluster.equals(ClusterHeader.text(clusterId)))
             throw lostDisk.get().orElseGet(() -> wrongCluster(cluster));
@@ -52,9 +54,9 @@ public record HeaderChecks(
     }
 
     /**
-     * Whether a write may have waited in its socket past its deadline while the process was paused.
-     * Its timeout only starts when it is read. Its client may have given up and written something
-     * newer, which this write would undo.
+     * Whether a write may have waited in its socket past its deadline while this process was
+     * paused. gRPC cannot tell, because it starts the timeout only when it reads the call. The
+     * client may have given up and written a newer value, which the late write would overwrite.
      */
     private boolean mayHaveExpired() {
         Deadline deadline = Context.current().getDeadline();

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 
 /**
  * A call that starts inside this process, for a client of etcd's API, of an HTTP route or of the
- * console. The dispatcher and the services cannot tell it from a gRPC call. On the loop, but the
- * service may respond from any thread.
+ * console. The dispatcher and the services cannot tell it from a gRPC call. Runs on the event loop,
+ * but the service may respond from any thread.
  */
 public final class LocalCall<Q, A> extends ServerCall<Q, A> {
 
@@ -40,8 +40,8 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         void ended(Optional<StatusRuntimeException> failure);
 
         /**
-         * Whether the caller takes another response. If not, it calls {@link #ready} later. Any
-         * thread may ask.
+         * Whether the caller can accept another response now. If not, it must call {@link #ready}
+         * once it can. Any thread may call this.
          */
         default boolean isReady() {
             return true;
@@ -70,7 +70,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private volatile boolean isCancelled;
 
     /**
-     * @param tracers count the call's memory and metrics; none if it is part of a counted call
+     * @param tracers record the call's memory and metrics; empty if an enclosing call already does
      */
     public LocalCall(
             EventLoop loop,
@@ -87,7 +87,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         this.caller = caller;
     }
 
-    /** Starts the call with all its requests. The caller may learn the end before this returns. */
+    /** Starts the call with all its requests. The call may end before this method returns. */
     public void start(ServerCallHandler<Q, A> handler, Metadata headers, List<Q> all) {
         requests.addAll(all);
         inContext(() -> service = Optional.of(handler.startCall(this, headers)));
@@ -125,7 +125,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         inContext(() -> event.accept(service.orElseThrow()));
     }
 
-    /** If the service throws, the call ends as it would in gRPC, and so frees what it holds. */
+    /** Runs a service's step. If it throws, the call is closed, which frees the call's memory. */
     private void inContext(Runnable step) {
         boolean hasReturned = false;
         try {
@@ -136,7 +136,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         }
     }
 
-    /** The caller takes responses again. */
+    /** Signals that the caller can accept responses again. */
     public void ready() {
         if (!isEnded) toService(Listener::onReady);
         else if (caller.isReady()) completeUnread();
@@ -155,7 +155,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         end(Status.CANCELLED, Listener::onCancel);
     }
 
-    /** Ends the call, because the node waits no longer for it. A write may still be done. */
+    /** Ends the call with DEADLINE_EXCEEDED. If it is a write, it may still take effect. */
     public void timeOut() {
         if (isEnded) return;
         isCancelled = true;
@@ -199,14 +199,15 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
 
     @Override
     public void close(Status status, Metadata trailers) {
-        // The end must not overtake responses from other threads.
+        // Close in a later task, so that responses sent from other threads are delivered first.
         if (!loop.inEventLoop() || inTransit.get() > 0) {
             later(() -> close(status, trailers));
             return;
         }
         if (isEnded) return;
         isEnded = true;
-        // As in gRPC, a counted call stays counted until its client has taken the responses.
+        // As in gRPC, a call counts toward the memory limits until its client has read the
+        // responses.
         if (tracers.isEmpty() || caller.isReady()) end(status, Listener::onComplete);
         else unreadEnd = Optional.of(status);
         caller.ended(

@@ -18,14 +18,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts the calls of the HTTP routes and of the console. A call passes the client port's metrics
- * and memory limits, as a gRPC call does, and then reaches {@link Dispatcher} (or, for etcd's JSON,
- * {@code EtcdApi}). Runs on the event loop.
+ * Starts in-process calls for the HTTP routes and the console. Like a gRPC call, each is subject to
+ * the client port's metrics and memory limits. It then reaches {@link Dispatcher}, or {@code
+ * EtcdApi} for etcd's JSON API. Runs on the event loop.
  */
 public final class LocalClient {
 
     /**
-     * All that a call sends.
+     * The method, headers, timeout and request messages of one call.
      *
      * @param messages at least one
      */
@@ -61,7 +61,7 @@ public final class LocalClient {
     }
 
     /**
-     * Starts a call. The caller may learn its end before this returns.
+     * Starts a call. The call may end, and notify the caller, before this returns.
      *
      * @param connection the addresses and the certificate of the client
      */

@@ -37,19 +37,19 @@ public record MethodSpec<Q>(
         AT_LEADER,
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
-        /** The method changes no data, so a call whose response is dropped counts as not done. */
+        /** The method changes no data. If its response is dropped, it counts as not done. */
         READ_ONLY
     }
 
     /**
-     * The keyspaces that a request names, by which it is routed. It goes to the lowest-numbered of
-     * their groups.
+     * The keyspaces that a request names, which determine its route. If they are in several groups,
+     * the request goes to the lowest-numbered one.
      *
      * @param mayBeRing false if the request goes to group 1 even when it names a quorum keyspace
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
-        /** For a request that stays in group 1. */
+        /** For a request not routed by keyspace. It goes to its header's group, or group 1. */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);
 
@@ -67,9 +67,9 @@ public record MethodSpec<Q>(
     }
 
     /**
-     * A method that any member serves, in the group that a header names.
+     * The default spec of a method: any member serves it, and only a header can select its group.
      *
-     * @throws IllegalStateException if its proto file gives it no policy
+     * @throws IllegalStateException if the method's proto file gives it no access policy
      */
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
         return new MethodSpec<>(

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  */
 public final class MethodSpecs {
 
-    /** The services of the API. Both ports have all of them. */
+    /** The services of the API. The client port and the peer port both serve all of them. */
     public static final List<ServiceDescriptor> SERVICES =
             List.of(
                     KvGrpc.getServiceDescriptor(),
@@ -189,9 +189,10 @@ public final class MethodSpecs {
     private MethodSpecs() {}
 
     /**
-     * The row of a method. gRPC's own services, health and reflection, need none.
+     * The spec of a method. gRPC's health and reflection methods are not in the table, and get a
+     * read-only spec.
      *
-     * @throws IllegalStateException if the table lacks it
+     * @throws IllegalStateException if the table lacks any other method
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
@@ -227,7 +228,10 @@ public final class MethodSpecs {
         return Target.of(keyspace, context).neverRing();
     }
 
-    /** A lease belongs to one group, so a write with a lease is not routed by its keyspace. */
+    /**
+     * Routes a put by its keyspace, unless it has a lease. A lease id is valid only in the group
+     * that granted it, so the client must name that group itself.
+     */
     private static Target targetOfPut(PutRequest put) {
         return put.getLease() == 0 ? Target.of(put.getContext()) : Target.NONE;
     }

@@ -86,7 +86,7 @@ public final class Router {
         groups.values().forEach(group -> group.calls().stop());
     }
 
-    /** The group that the headers name, or else group 1. Throws the call's status if invalid. */
+    /** The group that the headers name, or else group 1. Throws a gRPC error if invalid. */
     static GroupId groupOf(Metadata headers) {
         try {
             return namesGroup(headers)
@@ -105,7 +105,7 @@ public final class Router {
         return GroupHeader.AUTO.equals(headers.get(GroupHeader.KEY));
     }
 
-    /** The keyspaces by which a request is routed; none if its client finds groups by itself. */
+    /** The keyspaces by which to route a request; none if the client does its own routing. */
     static <Q> Target targetOf(MethodSpec<Q> spec, Q request, Metadata headers) {
         if (spec.target().isEmpty() || RedirectHeader.isIn(headers) || namesGroup(headers))
             return Target.NONE;
@@ -114,13 +114,14 @@ public final class Router {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Do not route these by keyspace: a client id for exactly-once writes is valid in only one
-        // group, and the Java client 0.1.0 assumes that all revisions in a session are group 1's.
-        // They go to group 1, which refuses another group's keyspace and names the header to set.
+        // Do not route exactly-once writes or session requests by keyspace. A client id is valid in
+        // only one group, and the Java client 0.1.0 assumes that all revisions in a session are
+        // group 1's. Group 1 gets these requests. If the keyspace is elsewhere, its error tells the
+        // client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Never route a Java client (recognized by its cluster header) to a ring. It sends quorum
-        // options and causal contexts only after a refusal by group 1 has told it that the keyspace
-        // is a ring.
+        // Never route a Java client (recognized by its cluster header) to a quorum keyspace. That
+        // client must first learn from group 1's refusal that the keyspace is one. Only then does
+        // it send quorum options and causal contexts.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }
@@ -172,8 +173,8 @@ public final class Router {
     }
 
     /**
-     * Forwards a client's call to the member that it names, or to the leader. Empty if this node is
-     * to serve it. Throws the call's status if the named member cannot take it.
+     * Forwards a client's call to the member that its header names, or to the leader. Empty if this
+     * node is to serve it. Throws a gRPC error if the call cannot be forwarded to the named member.
      *
      * @param first the call's first request, if that has arrived
      */
@@ -194,7 +195,7 @@ public final class Router {
                 .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)));
     }
 
-    /** This node's handler of a method in a group. Throws the call's status if there is none. */
+    /** This node's handler of a method in a group. Throws a gRPC error if there is none. */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     <Q, A> ServerCallHandler<Q, A> handler(GroupId id, MethodDescriptor<Q, A> method) {
         String name = method.getFullMethodName();

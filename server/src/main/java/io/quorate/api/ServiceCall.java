@@ -14,16 +14,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A call as its service sees it. The service starts late, when the dispatcher has accepted the
- * call. Once the dispatcher refuses the call, it looks cancelled. On the loop, but the service may
- * respond from any thread.
+ * A call as its service sees it. The service starts only once the dispatcher has accepted the call.
+ * If the dispatcher refuses the call later, the service sees it as cancelled. Runs on the event
+ * loop, but the service may respond from any thread.
  */
 final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private final Context context;
     private Optional<Listener<Q>> service = Optional.empty();
 
-    /** What the call takes of its user's limits; empty if no limits apply to the caller. */
+    /** What the call counts toward its user's limits; empty if no limits apply to the caller. */
     private volatile Optional<CallUsage> usage = Optional.empty();
 
     /** The refusal with which the call ends after the service's last response. */
@@ -45,8 +45,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Reads a stream's first request early. The service's first demand for requests is then reduced
-     * by one.
+     * Reads a stream's first request before the service has started. To make up for it, the
+     * service's first {@code request(n)} asks gRPC for only n - 1.
      */
     void prefetch() {
         super.request(1);
@@ -65,7 +65,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * @param starter returns the service's listener, or throws the call's status
+     * @param starter starts the service and returns its listener, or throws a gRPC error that fails
+     *     the call
      */
     void start(Supplier<Listener<Q>> starter) {
         Context before = context.attach();
@@ -91,7 +92,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /** The client takes responses again. */
+    /** Tells the service that the client can accept responses again. */
     void ready() {
         usage.ifPresent(CallUsage::drained);
         missedReady = service.isEmpty();
@@ -99,15 +100,15 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * What the call counts toward its user's limits. Taken from the supplier if not yet set, and
-     * then kept.
+     * The tracker of what the call counts toward its user's limits. If the call has none yet, this
+     * gets one from {@code first}, and keeps it.
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();
         return usage;
     }
 
-    /** The call is over. */
+    /** Tells the service that the call has ended, and stops counting it toward user limits. */
     void ended(Consumer<Listener<Q>> event) {
         toService(event);
         usage.ifPresent(CallUsage::ended);

@@ -39,12 +39,10 @@ import java.util.function.Supplier;
  */
 public final class AccessControl {
 
-    /** How often {@link #tick} is to be called. */
     public static final long TICK_MILLIS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
-    /** The port at which a call arrived. */
     public enum Port {
         CLIENTS,
         PEERS
@@ -53,7 +51,6 @@ public final class AccessControl {
     /** A stream that is authorized again while it stays open. */
     public interface OpenStream {
 
-        /** Whether the token of its caller has expired. */
         boolean hasExpired();
 
         /** Ends the stream if it is no longer allowed. */
@@ -125,9 +122,9 @@ public final class AccessControl {
     }
 
     /**
-     * Begins the authorization of one call. Calls are checked even while authentication is off,
-     * because one may still be open when it is turned on. Throws the call's status if a client
-     * claims to forward another caller's call.
+     * Begins the authorization of one call. Calls get an authorizer even while authentication is
+     * off, because it may be turned on before they end. Throws a gRPC error if a client sends the
+     * caller header, which only forwarding members may set.
      */
     public CallAuthorizer authorizer(
             Port port, AccessPolicy policy, GroupId group, RemoteEnd remote, Metadata headers) {

@@ -59,8 +59,8 @@ final class Authenticator {
     }
 
     /**
-     * The credential in an authorization header; empty if it may be a token that is not verified
-     * yet.
+     * The call's credential, from its authorization header or else its certificate. Empty if the
+     * header may hold a token that is not verified yet.
      */
     Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
         if (header.isEmpty()) return Optional.of(certificate(remote));
@@ -106,8 +106,9 @@ final class Authenticator {
     }
 
     /**
-     * The caller that a credential authenticates now, if any. Whether the credential was revoked is
-     * checked later, by the caller's generation number.
+     * The caller that a credential authenticates now, if any. This does not detect a sign-out or a
+     * changed password. Authorization does that later, by comparing the caller's generation number
+     * with the user's.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {
@@ -133,8 +134,8 @@ final class Authenticator {
     }
 
     /**
-     * Whether a credential authenticates a user. A missing credential counts if the user anonymous
-     * has any right.
+     * Whether a credential authenticates a user. A call without a credential counts as signed in if
+     * the user anonymous has any right.
      */
     boolean isSignedIn(Credential credential) {
         Optional<Caller> caller = caller(credential);

@@ -44,7 +44,7 @@ final class CallAuditor implements AuditedCall.Origin {
         return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
-    /** Whether a call must be audited to proceed: sign-ins and administration, but not data. */
+    /** Whether a call must not run unaudited: sign-ins and administration, not data access. */
     private static boolean needsLine(AccessPolicy policy) {
         return switch (policy) {
             case ACCESS_OPEN,

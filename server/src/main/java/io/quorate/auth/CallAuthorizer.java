@@ -33,7 +33,6 @@ import java.util.function.Predicate;
  */
 public final class CallAuthorizer {
 
-    /** The result of authorizing a call or a request. */
     public sealed interface Verdict {
 
         record Allowed() implements Verdict {}
@@ -44,8 +43,9 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller lacks a right, but the call goes on and a later check refuses it. Catching up
-         * with the leader first may show that the right was granted.
+         * The caller seems to lack a right, but only a later check may refuse the request. This
+         * node first catches up with the leader, in case the right was just granted, and then lets
+         * the call go on.
          */
         record Doubtful() implements Verdict {}
 
@@ -88,7 +88,6 @@ public final class CallAuthorizer {
         return permit;
     }
 
-    /** The group or ring that the call is for. */
     public GroupId group() {
         return permit.group();
     }
@@ -236,9 +235,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse to enable authentication in open mode, in which anonymous callers have root's
-        // rights.
-        // This node refuses anonymous callers, so nobody could sign in or add a user.
+        // Refuse to enable authentication in open mode, which gives root's rights to anonymous
+        // callers only. This node is configured to refuse those, so nobody could sign in or add a
+        // user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -320,12 +319,14 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. A missing right is not final for a pipeline, whose operations are
-     * refused one by one, or for an exactly-once write, which only the state machine may refuse.
+     * Authorizes one request. In two cases a missing right does not refuse it here. A pipeline's
+     * operations are refused later, one by one. An exactly-once write may be the retry of one that
+     * succeeded, so only the state machine may refuse it.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
-        // Setting a password needs a token or root. Otherwise a stolen API key or certificate could
-        // set a password that outlives its revocation.
+        // Only root, or a user who signed in with a password and so has a token, may set a
+        // password. Otherwise the thief of an API key or certificate could set one, and keep access
+        // after the key or certificate is revoked.
         boolean knowsPassword =
                 credential instanceof Credential.Token
                         || credential instanceof Credential.Forwarded;
@@ -369,9 +370,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the method is allowed even at a member that has long had no leader, and so may know
-     * outdated rights. An operator must be able to see why the member has no leader, and to promote
-     * its standby site.
+     * Whether the method is allowed even at a member whose copy of the rights may be outdated,
+     * because it has long had no leader. An operator must still be able to see why there is no
+     * leader, and to promote a standby site.
      */
     private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE

@@ -20,7 +20,6 @@ record CallerHeader(Caller caller, String address) {
     private static final Pattern FORM =
             Pattern.compile("(\\d{1,18}),(\\d{1,18}),([0-9a-f.:]{0,45})");
 
-    /** Parses the value of the header; empty if it is malformed. */
     static Optional<CallerHeader> parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) return Optional.empty();

@@ -30,7 +30,7 @@ public final class KnownRights {
     private final Map<GroupId, KeyValueMachine> otherGroups = new HashMap<>();
     private final Supplier<Directory> directory;
 
-    /** Group 1's state. It is not in the map, because each call reads it a dozen times. */
+    /** Group 1's state, in its own field to save a dozen map lookups per call. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     /**
@@ -50,7 +50,7 @@ public final class KnownRights {
         else otherGroups.remove(group);
     }
 
-    /** Group 1's accounts, the only copy that includes the secrets. */
+    /** Group 1's users and roles. Other groups' copies lack the password and API key hashes. */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
     }
@@ -73,8 +73,8 @@ public final class KnownRights {
     }
 
     /**
-     * The newer of group 1's accounts and the copy of them in another group. Either replica on this
-     * node may lag.
+     * The users and roles for a call to a group: group 1's, or this group's copy if that is newer.
+     * Either replica on this node may lag.
      */
     Accounts newest(GroupId group) {
         return group.isFirst() ? first() : first().orNewer(of(group));

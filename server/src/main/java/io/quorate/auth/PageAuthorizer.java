@@ -42,8 +42,8 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user. Uses the status call's policy, so that the console opens even
-     * while this node's rights are too stale.
+     * Requires a signed-in user. It uses the access policy of the status call, so that the console
+     * still opens at a node that has long had no leader, and refuses most other calls.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);
@@ -86,8 +86,9 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
         }
 
         /**
-         * Authorizes the request. Before it refuses, this node catches up on the rights. The
-         * refusal stands even if the catch-up fails, because a page is easy to reload.
+         * Authorizes the request. Before it refuses, this node catches up with the leader's users
+         * and rights, and checks again. If the catch-up fails, it decides by what it knows, because
+         * a page is easy to reload.
          */
         private void authorize(Credential credential) {
             authorizer.setCredential(credential);

@@ -37,7 +37,7 @@ public final class Passwords {
     private final CryptoWorker worker;
     private final Throttle throttle;
 
-    /** Caches correct passwords by stored hash, as HMACs under a key of this process. */
+    /** Caches correct passwords: maps a stored hash to an HMAC under this process's own key. */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /**
@@ -72,8 +72,8 @@ public final class Passwords {
 
     /**
      * Checks a password. An unknown user takes as long as a wrong password, and gets the same
-     * refusal. Each new failed guess counts against its address's rate limit, even if the queue is
-     * full, so no guess is free. Correct passwords never count.
+     * refusal. Each new wrong guess counts against its address's rate limit, and so does a guess
+     * that is dropped because the queue is full. A password found correct never counts.
      */
     public void check(
             Optional<User> user,

@@ -26,9 +26,9 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * The identity on whose behalf a call is served. A service takes it when the call begins, and keeps
- * it: commands carry its user into the log, and reads are authorized against the state that serves
- * them. Used on the event loop.
+ * The identity on whose behalf a call is served. A service gets the permit when the call begins,
+ * and keeps it. Writes then carry its user into the log, and reads are authorized again when they
+ * are served. Used on the event loop.
  */
 public final class Permit {
 
@@ -133,8 +133,9 @@ public final class Permit {
     }
 
     /**
-     * A guard that checks the right to read these keys again when the read is served. Only then is
-     * the keyspace's id known, from which {@code keys} makes the keys.
+     * A guard that checks the right to read some keys again when the read is served.
+     *
+     * @param keys gives those keys for the keyspace's id, which is known only then
      */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {
@@ -190,7 +191,7 @@ public final class Permit {
                 });
     }
 
-    /** The caller as a lease owner, which determines the leases that it may see in this state. */
+    /** The caller as an owner of leases. This determines which leases the caller may see. */
     public Owner owner(KeyValueMachine state) {
         return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
     }

@@ -123,8 +123,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this is a backup's read of a ring, made to find a complete replica. The backup right
-     * suffices, because a snapshot shows all keys anyway.
+     * Whether this is a read that a backup makes in a quorum keyspace, to find a replica with
+     * complete data. The backup right suffices for it, because a snapshot shows all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);

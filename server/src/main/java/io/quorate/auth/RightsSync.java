@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
  */
 public final class RightsSync {
 
-    /** Is notified when a catch-up ends. */
     public interface Listener {
         /**
          * @param isCurrent whether this node now has all that was committed when it was asked
@@ -29,8 +28,8 @@ public final class RightsSync {
     private static final int WAITING_MAX = 2_048;
 
     /**
-     * The limit on the bytes of stream requests that wait here, which no other budget counts. The
-     * last request admitted may exceed it.
+     * The limit on the bytes of streamed requests that wait for a catch-up. No other memory budget
+     * counts them. The last request admitted may exceed the limit.
      */
     static final int WAITING_BYTES_MAX = 4 << 20;
 
@@ -91,8 +90,8 @@ public final class RightsSync {
     }
 
     /**
-     * Notifies the listeners in a later task. The other groups learn the new rights only at the end
-     * of the current event loop iteration.
+     * Notifies the listeners in a later task, because the other groups on this node learn the new
+     * rights only at the end of the current event loop iteration.
      */
     private void ended(List<Listener> asked, boolean isCurrent) {
         loop.execute(
@@ -105,7 +104,7 @@ public final class RightsSync {
                 });
     }
 
-    /** Whether this process has ever caught up. */
+    /** Whether this node has caught up with the leader at least once since it started. */
     boolean hasCaughtUp() {
         return hasCaughtUp;
     }

@@ -29,7 +29,6 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /** Why a text is not a valid password; empty if it is valid. */
     public static Optional<String> whyInvalidPassword(String password) {
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
         return bytes == 0 || bytes > PASSWORD_BYTES_MAX
@@ -74,7 +73,6 @@ public final class Secrets {
                                 .getEncoded());
     }
 
-    /** The secret of a new API key. */
     public static String newApiKey() {
         return API_KEY_PREFIX + base64(random(KEY_BYTES));
     }

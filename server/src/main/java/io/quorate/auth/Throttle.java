@@ -45,7 +45,7 @@ final class Throttle {
         return refusal;
     }
 
-    /** The refusal of a source that has no attempt left. */
+    /** The error to send if this address or user has no attempt left; empty if it has one. */
     Optional<StatusRuntimeException> whyNot(String source) {
         long waitNanos = debtNanos(source) - (ATTEMPTS_AT_ONCE - 1) * NANOS_PER_ATTEMPT;
         return waitNanos <= 0
@@ -65,7 +65,7 @@ final class Throttle {
                 .orElse(0L);
     }
 
-    /** The rate limit's key for a source. IPv6 is cut to its /64, which one host may own. */
+    /** The rate-limit key of an address or user. IPv6 is cut to /64, which one host may own. */
     static String network(String source) {
         return source.indexOf(':') < 0
                 ? source

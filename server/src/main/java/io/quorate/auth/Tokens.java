@@ -42,11 +42,13 @@ public final class Tokens {
 
     static final String PREFIX = "qt_";
 
-    /** How a token expires. */
     public enum Expiry {
         /** A {@link #LIFETIME} after the sign-in. */
         FIXED(PREFIX),
-        /** At each member, a {@link #LIFETIME} after the sign-in or its last use there. */
+        /**
+         * The token expires a {@link #LIFETIME} after its last use. Each member tracks that by
+         * itself, and counts from the sign-in until the first use there.
+         */
         SLIDING("qs_");
 
         private final String prefix;
@@ -84,7 +86,7 @@ public final class Tokens {
     private final Throttle throttle;
     private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
 
-    /** The calls that wait for each token's signature. A client may send thousands at once. */
+    /** The calls that wait for each token to be verified. Thousands may share one token. */
     private final Map<String, List<Waiter>> verifying = new HashMap<>();
 
     /** The signing key, which the worker generates for the first token. */

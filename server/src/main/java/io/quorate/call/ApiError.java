@@ -16,9 +16,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The table of errors, with a row for each {@link ErrorReason} of the same name. The columns are
- * the gRPC code, the outcome, the retry delay in milliseconds (0 for none), the HTTP status, and
- * etcd's error if it has one. The few errors that differ from their row say so where they are made.
+ * The table of API errors, with one constant for each {@link ErrorReason}, under the same name. The
+ * arguments are the gRPC code, the outcome, the retry delay in milliseconds (0 for none), the HTTP
+ * status, and the matching etcd error, if any. A few places send an error that differs from this
+ * table, and have a comment that says so.
  */
 public enum ApiError {
     // Leaders and members.
@@ -87,7 +88,8 @@ public enum ApiError {
     private final Optional<EtcdError> etcd;
 
     /**
-     * @param etcd one error, or none if etcd's clients get Quorate's code and message
+     * @param etcd the matching etcd error, at most one; without it, etcd's clients get Quorate's
+     *     code and message
      */
     ApiError(
             Code code,
@@ -102,7 +104,7 @@ public enum ApiError {
         this.etcd = Stream.of(etcd).findFirst();
     }
 
-    /** The row of a reason; empty if the reason is not set, or is of a later release. */
+    /** The error for a reason; empty if the reason is not set, or only a later release knows it. */
     public static Optional<ApiError> of(ErrorReason reason) {
         return reason == ErrorReason.ERROR_REASON_UNSPECIFIED || reason == ErrorReason.UNRECOGNIZED
                 ? Optional.empty()
@@ -121,7 +123,7 @@ public enum ApiError {
         return etcd;
     }
 
-    /** The detail with this row's reason, outcome and retry delay. */
+    /** A new error detail with this error's reason, outcome and retry delay. */
     public ErrorDetail.Builder detail() {
         return ErrorDetail.newBuilder()
                 .setReason(ErrorReason.valueOf(name()))
@@ -129,17 +131,17 @@ public enum ApiError {
                 .setRetryAfterMs(retryAfterMs);
     }
 
-    /** This error, with a message that ends in "; not done". */
+    /** Builds this error's gRPC exception, and appends "; not done" to the message. */
     public StatusRuntimeException notDone(String why) {
         return exception(why + "; not done");
     }
 
-    /** This error, with exactly this message. */
+    /** Builds this error's gRPC exception, with exactly this message. */
     public StatusRuntimeException exception(String message) {
         return GrpcErrors.status(code, message, detail());
     }
 
-    /** This error, with exactly this message, and with additions or changes to its detail. */
+    /** Builds this error's gRPC exception with this message, and an edited detail. */
     public StatusRuntimeException exception(
             String message, UnaryOperator<ErrorDetail.Builder> change) {
         return GrpcErrors.status(code, message, change.apply(detail()));

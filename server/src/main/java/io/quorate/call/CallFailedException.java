@@ -45,7 +45,7 @@ public final class CallFailedException extends RuntimeException {
         return why == null ? status.getCode().name() : why.lines().findFirst().orElse("");
     }
 
-    /** When a connection fails, gRPC's own message says little, and its cause has the reason. */
+    /** The root cause's message. When a connection fails, gRPC's own message says little. */
     private static String root(Throwable cause) {
         Throwable root = cause;
         while (root.getCause() != null) root = root.getCause();

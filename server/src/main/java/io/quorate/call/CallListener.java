@@ -38,7 +38,6 @@ public interface CallListener {
      */
     void handled(String service, String method, Shape shape, String code, long nanos);
 
-    /** The kind of a pipeline's operation. */
     enum Kind {
         READ,
         WRITE
@@ -58,7 +57,7 @@ public interface CallListener {
      */
     void commandRejected(String reason);
 
-    /** A request without a credential was admitted while users are on. */
+    /** A request without a credential was admitted while authentication is on. */
     default void anonymousRequest() {}
 
     /** Why authentication, authorization, auditing or a per-user limit refused a request. */
@@ -83,7 +82,7 @@ public interface CallListener {
     }
 
     /**
-     * Reports a refusal that the status code of an {@linkplain #handled ended} call does not show.
+     * Reports a refusal that cannot be inferred from the status code passed to {@link #handled}.
      */
     default void refused(Refusal reason) {}
 }

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reports which calls clients make, and how long they take. It names only methods that exist. */
+/** Reports clients' calls and their durations. Unknown methods are all reported as "unknown". */
 public final class CallTracerFactory extends ServerStreamTracer.Factory {
 
     private record Method(String service, String name, Shape shape) {
@@ -33,7 +33,7 @@ public final class CallTracerFactory extends ServerStreamTracer.Factory {
         this.listener = listener;
     }
 
-    /** Sets the services. Until then every method is unknown. */
+    /** Sets the services whose methods are reported by name. All others count as "unknown". */
     public void setServices(List<ServerServiceDefinition> services) {
         Map<String, Method> all = new HashMap<>();
         for (ServerServiceDefinition service : services) {

@@ -16,7 +16,6 @@ public interface FailureCallback {
     /** The request breaks a rule, which the status names. */
     void refused(StatusRuntimeException why);
 
-    /** A callback that ends a call with the failure. */
     static FailureCallback of(StreamObserver<?> call, GrpcErrors failures) {
         return of(failures.failing(call), why -> Responses.fail(call, why));
     }

@@ -196,7 +196,6 @@ public final class GrpcErrors {
                         + " values");
     }
 
-    /** The error that tells a client why its watch ended. */
     public StatusRuntimeException of(WatchEnd end) {
         return switch (end) {
             case WatchEnd.Compacted(long from, long compacted) ->
@@ -256,8 +255,9 @@ public final class GrpcErrors {
     }
 
     /**
-     * The error when a client has seen a later epoch than this member, which either lags or is in a
-     * site replaced by a promotion. Another member may serve the client.
+     * The error for a client that has seen a later epoch (a count of restores and site promotions)
+     * than this member. Either this member lags, or another site has replaced its site. Another
+     * member may serve the client.
      */
     public static StatusRuntimeException epochNotReached(long epoch) {
         return ApiError.NO_LEADER.notDone(
@@ -318,9 +318,9 @@ public final class GrpcErrors {
     }
 
     /**
-     * Shortens a message, because it may repeat what the caller typed. A message travels in
-     * headers, twice, with up to nine bytes for each character. If the headers get too long, the
-     * connection ends with all its calls.
+     * Shortens an error message, which may quote the caller's input. gRPC sends the message twice
+     * in headers, with up to nine bytes for each character. Oversized headers would close the
+     * connection, with all its calls.
      */
     private static String truncate(String message) {
         int length = message.codePointCount(0, message.length());
@@ -354,7 +354,6 @@ public final class GrpcErrors {
         return detail(rpc(error));
     }
 
-    /** The detail in the wire form of a status. */
     public static ErrorDetail detail(Status rpc) {
         try {
             return rpc.getDetails(0).unpack(ErrorDetail.class);

@@ -8,12 +8,10 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.wire.GroupHeader;
 
-/** Translates failures that concern keyspaces to gRPC statuses. */
 public final class KeyspaceErrors {
 
     private KeyspaceErrors() {}
 
-    /** The error for a command that the state machine rejected because of its keyspace. */
     static StatusRuntimeException of(Rejection.OfKeyspace objection) {
         return switch (objection) {
             case Rejection.UnknownKeyspace unknown ->
@@ -66,7 +64,7 @@ public final class KeyspaceErrors {
                 detail -> detail.setRoute(route));
     }
 
-    /** The error that redirects to a keyspace's last known group, unconfirmed by a majority. */
+    /** Redirects a client to a keyspace's last known group, if no majority can confirm it. */
     public static StatusRuntimeException lastKnownIn(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
     }
@@ -97,12 +95,10 @@ public final class KeyspaceErrors {
                         + " keyspace that it guards; not done");
     }
 
-    /** The error for a watch or other request whose keyspace was deleted. */
     public static StatusRuntimeException deleted() {
         return ApiError.KEYSPACE_NOT_FOUND.exception("the keyspace was deleted");
     }
 
-    /** The error for a request that names an unknown keyspace. */
     public static StatusRuntimeException notFound(String name) {
         return ApiError.KEYSPACE_NOT_FOUND.notDone("keyspace '" + name + "' does not exist");
     }
@@ -115,7 +111,7 @@ public final class KeyspaceErrors {
                         + ": use a consensus keyspace; not done");
     }
 
-    /** The error on a removed node: the same as for a consensus keyspace, so clients move on. */
+    /** The error at a removed node. As for a consensus keyspace, clients try another member. */
     public static StatusRuntimeException nodeRemoved() {
         return ApiError.NO_LEADER.notDone("this node was removed from the cluster");
     }

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 
 import java.util.function.Consumer;
 
-/** Makes the observers of a call's responses from functions. */
+/** Builds {@link StreamObserver}s from lambdas. */
 public final class Observers {
 
     private Observers() {}

@@ -10,7 +10,6 @@ import io.quorate.v1.RangeRequest;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Checks and conversions that requests have in common. */
 public final class Requests {
 
     private Requests() {}

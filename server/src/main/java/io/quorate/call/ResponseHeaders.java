@@ -20,7 +20,6 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Builds the headers of all responses. */
 public final class ResponseHeaders {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -37,8 +36,8 @@ public final class ResponseHeaders {
     }
 
     /**
-     * Creates a header builder that knows no other groups, and assumes epoch 0. So it must not
-     * serve writes of sessions after a restore.
+     * Creates a header builder that knows no other groups, and assumes epoch 0. A restore raises
+     * the epoch, so after one this builder must not be used for the writes of sessions.
      */
     public ResponseHeaders(LocalNodeInfo self, GroupId group) {
         this(self, group, () -> Directory.EMPTY, () -> 0);
@@ -78,7 +77,6 @@ public final class ResponseHeaders {
         return clusterId;
     }
 
-    /** The header for a linearizable or eventual read. */
     public ResponseHeader ofRead(ReplicaPosition position, ReplicaInput.ReadLevel level) {
         return of(position, position.revision())
                 .setLevel(
@@ -89,7 +87,6 @@ public final class ResponseHeaders {
                 .build();
     }
 
-    /** The header for a read at a past revision. */
     public ResponseHeader ofReadAt(ReplicaPosition position, long revision) {
         return of(position, revision).setLevel(ConsistencyLevel.AT_REVISION).build();
     }

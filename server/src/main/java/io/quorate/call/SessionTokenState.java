@@ -25,15 +25,15 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * The decoded token of a session. It reads the token of a request, and makes the one for the
- * response. The parts about other groups and quorum keyspaces, and those that only later releases
- * know, are returned unchanged.
+ * A decoded session token, as one group sees it. This class parses a request's token, and builds
+ * the updated token for the response. The entries for other groups and quorum keyspaces, and any
+ * fields of later releases, are passed through unchanged.
  */
 public final class SessionTokenState {
 
     /**
-     * The largest token, in bytes. The floors (minimum states that a session must see) of all
-     * groups and 16 rings take much less.
+     * The largest token, in bytes. A token with entries for every possible group and for 16 quorum
+     * keyspaces is much smaller.
      */
     static final int BYTES_MAX = 64 << 10;
 
@@ -135,8 +135,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Checks the content. The checksum shows only that nothing changed on the way, not that the
-     * content was right.
+     * Validates a token's content. A correct checksum shows only that the token was not corrupted
+     * in transit, not that it was valid to begin with.
      */
     private static void validate(SessionFloors floors) {
         var groups = new TreeSet<Integer>();
@@ -155,9 +155,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * If the token is full, drops the floors (read and write positions) of deleted groups. The
-     * highest-numbered group's floor stays, because an unknown group number shows a member that its
-     * keyspace directory is out of date.
+     * If the token is full, drops the entries of deleted groups. The entry of the highest-numbered
+     * group always stays: a member that does not know that number can tell that its keyspace
+     * directory is out of date.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -241,8 +241,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error unless the session belongs to this epoch. Otherwise a write would move
-     * the session into the new epoch, where it would silently miss its own lost writes.
+     * Throws a gRPC error unless the session belongs to this epoch, that is, no restore or site
+     * promotion lies between them. Those may lose writes. If a write moved the session into the new
+     * epoch, the session would never notice that its earlier writes are gone.
      */
     public void requireEpoch(long here) {
         if (epoch > here) throw GrpcErrors.epochNotReached(epoch);
@@ -250,8 +251,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the session guarantees require this write to follow the session's
-     * reads or writes in another ring.
+     * Throws a gRPC error if the session guarantees require this write to be ordered after the
+     * session's reads or writes in another quorum keyspace. Nothing can enforce that order.
      */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();
@@ -262,8 +263,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the session guarantees require a ring's write to follow the session's
-     * reads or writes in a consensus group.
+     * Throws a gRPC error if the session guarantees require a write to a quorum keyspace to be
+     * ordered after the session's reads or writes in a consensus group. Nothing can enforce that
+     * order.
      */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
         SessionFloors floors = floors();
@@ -284,7 +286,7 @@ public final class SessionTokenState {
         }
     }
 
-    /** Whether the session has used a group with a higher number. */
+    /** Whether the session has used a group or ring whose number is higher than {@code last}. */
     public boolean usesGroupAfter(GroupId last) {
         SessionFloors floors = floors();
         return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
@@ -299,12 +301,10 @@ public final class SessionTokenState {
                 && floors.getEpoch() == 0;
     }
 
-    /** The session's token after this read. */
     ByteString afterRead(Floor observed) {
         return sealed(with(observed, Math.max(readFloor, observed.revision()), writeFloor));
     }
 
-    /** The session's token after this write. */
     public ByteString afterWrite(Floor made) {
         return sealed(with(made, readFloor, Math.max(writeFloor, made.revision())));
     }

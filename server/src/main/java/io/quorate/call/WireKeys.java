@@ -20,7 +20,6 @@ public final class WireKeys {
         return described(key, version).setValue(Payloads.toWire(version.value())).build();
     }
 
-    /** The wire form of a live key without its value. */
     public static KeyValue keyAlone(ByteString key, Version version) {
         return described(key, version).build();
     }

@@ -49,7 +49,6 @@ final class AddressChanges {
         this.mailbox = mailbox;
     }
 
-    /** A member has announced its new address. */
     void onMoved(NodeId member, String from, String to) {
         moves.put(member, new Move(from, to));
     }

@@ -40,7 +40,8 @@ public final class ClusterIdFetcher {
     public static long fetch(TlsDialler tls, List<String> addresses, EngineKind engine)
             throws IOException {
         var errors = new LinkedHashMap<String, String>();
-        // In mode BOTH, a second attempt uses plain text if the first showed the port has no TLS.
+        // In TLS mode BOTH, try twice. If the first attempt shows that the port has no TLS, the
+        // second uses plain text.
         int attempts = tls.mode() == TlsMode.BOTH ? 2 : 1;
         for (String address : addresses) {
             for (int attempt = 0; attempt < attempts; attempt++) {

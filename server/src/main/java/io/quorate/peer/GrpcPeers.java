@@ -47,7 +47,7 @@ public final class GrpcPeers implements Outbox {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPeers.class);
 
-    /** How long this node still tells a removed member that it was removed, in seconds. */
+    /** How long the link to a removed member stays open, so that it learns of its removal. */
     private static final long REMOVED_LINK_SECONDS = 10;
 
     /**
@@ -117,8 +117,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Sets which removed nodes may still connect: those of a site that a promoted standby site has
-     * replaced, which must learn of the promotion.
+     * Sets which removed nodes may still connect. These are the nodes of the old site after a
+     * standby site was promoted. They must be able to connect to learn of the promotion.
      */
     public void admit(Predicate<NodeId> fenced) {
         isFenced = fenced;
@@ -181,7 +181,7 @@ public final class GrpcPeers implements Outbox {
                 .anyMatch(group -> group.find(node).isPresent() || group.isEmpty());
     }
 
-    /** The outbox of one group. Its messages leave with those of all groups, at {@link #flush}. */
+    /** One group's outbox. {@link #flush} sends the messages of all groups together. */
     public Outbox of(GroupId group) {
         return new Outbox() {
             @Override
@@ -225,9 +225,9 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Uses the address that a peer has advertised. This node's log may not name the peer yet, or
-     * only at an old address. Then this is the only address at which this node can reply and get
-     * the rest of the log.
+     * Adds the address that a peer advertises in its hello. This node's log may lack the peer, or
+     * have only its old address. Without the advertised address, this node could then neither reply
+     * nor fetch the rest of the log.
      */
     void onHello(NodeId peer, String address) {
         linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
@@ -289,10 +289,12 @@ public final class GrpcPeers implements Outbox {
 
     /**
      * Handles a member's report that this node was removed. Connects to the members listed in the
-     * report: this node's ring replicas may still need them, although its log may not name them.
+     * report, which this node's log may not know. This node's replicas of quorum keyspaces may
+     * still need to reach them.
      */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
-        // Ignore a node that this node has removed, as after a recovery with --sole-survivor.
+        // Ignore the report if this node's log says that its sender was removed, as after a
+        // recovery with --sole-survivor.
         if (members.isRemoved(by)) return;
         isReportedRemoved = true;
         addresses.forEach(

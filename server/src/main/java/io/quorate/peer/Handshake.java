@@ -30,7 +30,6 @@ record Handshake(
         IncarnationCheck.PeerIncarnations known,
         Predicate<NodeId> isStillNeeded) {
 
-    /** The version of the peer protocol. */
     private static final int PROTOCOL = 1;
 
     /**
@@ -139,9 +138,9 @@ record Handshake(
     }
 
     /**
-     * The "lost its disk" refusal for a peer that has a member's name and address but another
-     * cluster id. A restored cluster's id depends on its backup, so a member that restarts on an
-     * empty disk computes a different id.
+     * The refusal for a peer that has a member's name and address but another cluster id. It says
+     * that the peer has lost its disk. A restored cluster's id depends on its backup, so a member
+     * that restarts on an empty disk computes a different id.
      */
     private Optional<String> lostDiskOfNonMember(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))
@@ -154,7 +153,7 @@ record Handshake(
                 .map(before -> lostDiskMessage(from, before, hello.getIncarnation()));
     }
 
-    /** Whether a peer refused this node because it knows the node by another data directory. */
+    /** Whether a peer's refusal says that this node has lost its disk (data directory). */
     static boolean isLostDisk(String reason) {
         return reason.endsWith(WITHOUT_ITS_DATA);
     }

@@ -16,7 +16,6 @@ public record MessageKind<M extends PeerMessage>(
         BiConsumer<io.quorate.peer.v1.PeerMessage.Builder, M> encoder,
         Decoder<M> decoder) {
 
-    /** Decodes a protobuf message whose body has this kind's case. */
     public interface Decoder<M> {
         M decode(io.quorate.peer.v1.PeerMessage wire) throws MalformedMessage;
     }

@@ -62,7 +62,6 @@ final class PeerAddresses {
         return Stream.of(moved, logged, advertised).flatMap(Optional::stream).distinct().toList();
     }
 
-    /** Whether no address of the peer is known. */
     boolean isEmpty() {
         return all().isEmpty();
     }

@@ -24,7 +24,6 @@ public final class PeerDirectory {
     private final Map<NodeId, String> sites = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
-    /** A directory without a listener. */
     public PeerDirectory() {
         this(0, PeerListener.NO_OP);
     }
@@ -72,7 +71,6 @@ public final class PeerDirectory {
         capacities.put(self.node(), self.capacity());
     }
 
-    /** Records what a peer has said about itself in its hello. */
     void onHello(NodeId peer, Hello hello) {
         announced(peer, hello.getClientAddress(), hello.getIncarnation());
         clusterVersions.put(peer, Handshake.clusterVersion(hello));

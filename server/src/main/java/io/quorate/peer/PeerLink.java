@@ -53,12 +53,12 @@ final class PeerLink {
     /** How often to measure the round trip to the peer, and to read its clock. */
     private static final long PING_NANOS = 1_000_000_000;
 
-    /** How many bytes may wait for a slow connection: several windows of appended entries. */
+    /** How many bytes may queue for a slow peer: several times a leader's entries in flight. */
     static final long WAITING_BYTES_MAX = 16L << 20;
 
     /**
-     * The size at which a frame is sent, in bytes. With one more message, the frame must still fit
-     * the size limit of peers.
+     * A frame (a batch of messages) is sent once it reaches this many bytes. It may overshoot by
+     * one message, and must then still fit the peer's message size limit.
      */
     private static final int FRAME_BYTES = 2 << 20;
 
@@ -136,10 +136,10 @@ final class PeerLink {
     }
 
     /**
-     * Opens a replacement stream when the connection stops taking new calls, because it may soon be
-     * closed over a certificate that is no longer trusted. The link must stay up meanwhile: the
-     * peer would take a break for a dead leader, and writes forwarded to a ring replica are not
-     * retried.
+     * Opens a replacement stream when the connection stops taking new calls. The connection may
+     * soon be closed, because its certificate is no longer trusted. The link must not break
+     * meanwhile: the peer would take that for a dead leader, and writes forwarded to a ring replica
+     * would not be retried.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;

@@ -5,7 +5,6 @@ import io.quorate.core.NodeId;
 /** Is notified of events on the links to the peers. Called on the loop. */
 public interface PeerListener {
 
-    /** A listener that ignores everything. */
     PeerListener NO_OP = new PeerListener() {};
 
     /** A link has opened or broken. */
@@ -14,7 +13,6 @@ public interface PeerListener {
     /** A peer has answered a ping. The time includes the wait for the peer's loop. */
     default void roundTripTook(NodeId peer, long nanos) {}
 
-    /** Messages were sent to a peer. */
     default void sent(NodeId peer, long bytes) {}
 
     /** Messages to a peer were dropped, because too many bytes wait for its connection. */

@@ -56,7 +56,6 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         return new Inbound((ServerCallStreamObserver<PeerWelcome>) responses);
     }
 
-    /** Ends the streams of all peers. */
     public void stop() {
         Status why = Status.UNAVAILABLE.withDescription("the member is stopping");
         List.copyOf(open.values()).forEach(stream -> stream.refuse(why));
@@ -64,7 +63,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     /**
      * Logs why a hello was refused, but only once for each reason, because the sender keeps
-     * retrying. Only a hash is kept, because an unauthenticated peer controls the text's length.
+     * retrying. Only a hash of each reason is remembered, because an unauthenticated peer could
+     * make the text very long.
      */
     private void logRefusal(String from, String reason) {
         if (loggedRefusals.size() >= LOGGED_REFUSALS_MAX) loggedRefusals.clear();

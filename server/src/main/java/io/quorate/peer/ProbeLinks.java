@@ -16,22 +16,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Connects the peer links to the SWIM failure detector. The links tell it which members understand
- * probes, give it addresses that are resolved and verified by the handshake, and carry its messages
- * where UDP is blocked. Owned by the event loop.
+ * Connects the peer links to the SWIM failure detector. The links tell the detector which members
+ * understand probes, and supply addresses that the handshake has verified. Where UDP is blocked,
+ * they also carry the detector's messages. Owned by the event loop.
  */
 public final class ProbeLinks {
 
-    /** The failure detector. */
     public interface Prober {
 
-        /** Sets the members to probe from now on. */
         void probe(List<NodeId> peers);
 
-        /** The link to a node is open. */
         void linked(NodeId peer);
 
-        /** A message has come on the link of a node. */
         void received(NodeId from, ByteBuffer message);
 
         /** Generates the key for the datagrams from a node that has connected over TLS. */
@@ -95,14 +91,14 @@ public final class ProbeLinks {
         }
     }
 
-    /** The linked nodes that have just sent something other than a probe. */
+    /** The peers that have sent anything other than a probe in the last {@code nanos}. */
     public List<NodeId> activeWithin(long nanos) {
         long now = System.nanoTime();
         lastReceivedNanos.values().removeIf(heard -> now - heard > nanos);
         return List.copyOf(lastReceivedNanos.keySet());
     }
 
-    /** The other end of the link to a node, while it is open. */
+    /** The socket address of a node; empty unless the link to it is open. */
     public Optional<InetSocketAddress> addressOf(NodeId peer) {
         return Optional.ofNullable(open.get(peer)).flatMap(PeerLink::remoteSocket);
     }
@@ -112,7 +108,6 @@ public final class ProbeLinks {
         if (open.containsKey(peer)) open.get(peer).sendProbe(ByteString.copyFrom(message));
     }
 
-    /** The detector's verdict on a node. */
     public MemberLiveness on(NodeId peer) {
         return prober.map(detector -> detector.on(peer)).orElse(MemberLiveness.UNKNOWN);
     }

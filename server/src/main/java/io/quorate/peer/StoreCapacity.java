@@ -31,7 +31,7 @@ public record StoreCapacity(int stores, Hello.Resource limitedBy) {
         return new StoreCapacity(hello.getStoresMax(), hello.getStoresLimitedBy());
     }
 
-    /** Why a member takes no further keyspace, and what its operator can do. */
+    /** The error message, with advice, for a member that has no room for another keyspace. */
     public String explain(NodeId member) {
         int keyspaces = stores - 1;
         String some =

@@ -17,9 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tracks and limits the connections of one listener. Each costs a file descriptor, and the store
- * must always find a free one. A connection beyond the limit takes the place of one that has not
- * finished its handshake, or is closed at once. Owned by the loop, but any thread may read the
+ * Tracks and limits the connections of one listening port, so that they never use up the file
+ * descriptors that the store needs. At the limit, a new connection evicts one that has not finished
+ * its handshake, or else is closed at once. Owned by the event loop, but any thread may read the
  * counts.
  */
 public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
@@ -52,7 +52,6 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
         connectionsMax = max;
     }
 
-    /** The number of open connections. */
     public int count() {
         return count;
     }
@@ -62,7 +61,6 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
         return refused;
     }
 
-    /** The open connections. */
     public List<Channel> open() {
         return List.copyOf(open);
     }

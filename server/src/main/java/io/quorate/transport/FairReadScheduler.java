@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Shares the event loop fairly among clients under overload. One pass (iteration) of the loop reads
- * every connection that has data, and other members' heartbeats wait for its end. So while clients
- * send more than a short pass can handle, their connections are read in round-robin order. Owned by
- * the event loop.
+ * Shares the event loop fairly among clients under overload. Normally one pass (iteration) of the
+ * loop reads every connection that has data, and heartbeats from other members wait until the pass
+ * ends. To keep passes short under overload, this reads only some client connections in each pass,
+ * in round-robin order. Owned by the event loop.
  */
 public final class FairReadScheduler {
 
@@ -29,9 +29,9 @@ public final class FairReadScheduler {
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait to be read, they get at least the event loop's time divided by this.
-     * Otherwise a loop that is slow for other reasons would read each client so rarely that it
-     * considers the client gone.
+     * While clients wait to be read, a pass may spend the previous pass's duration divided by this
+     * on them. Otherwise an event loop that is slow for other reasons would read each client so
+     * rarely that the client would seem to be gone.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
@@ -60,8 +60,8 @@ public final class FairReadScheduler {
     }
 
     /**
-     * Plans the next pass. It resumes the connections that have waited longest, as many as fit into
-     * the pass by the time that their last reads took.
+     * Plans the next pass of the event loop. Resumes the connections that have waited longest, as
+     * many as fit into the pass. Each is expected to take as long as its last read did.
      */
     private void endPass() {
         isEndScheduled = false;
@@ -106,7 +106,8 @@ public final class FairReadScheduler {
             if (!isReading) begunNanos = clock.getAsLong();
             isReading = true;
             ctx.fireChannelRead(bytes);
-            // Small requests cost far more than their bytes suggest, so the turn ends by time too.
+            // Limit this connection's read by time as well as by bytes, because many small requests
+            // cost far more than their size suggests.
             if (clock.getAsLong() - begunNanos < passNanos || !connection.isAutoRead()) return;
             isCut = true;
             connection.setAutoRead(false);

@@ -11,10 +11,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Keeps gRPC from starting HTTP/2 until the connection is {@link Negotiated}, and gives its calls
- * their {@link RemoteEnd}. gRPC treats every connection as plain text, because its own TLS would
- * run handshakes on the event loop, and could not share a port with plain text. One for each
- * connection.
+ * Keeps gRPC from starting HTTP/2 until the connection's TLS and protocol are {@link Negotiated},
+ * and attaches the {@link RemoteEnd} to its calls. TLS is handled before gRPC, which sees plain
+ * text. gRPC's own TLS would run handshakes on the event loop, and could not share a port with
+ * plain text. Each connection has its own instance.
  */
 public final class GreetingGate extends ChannelInboundHandlerAdapter {
 

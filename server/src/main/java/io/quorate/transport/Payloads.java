@@ -15,12 +15,10 @@ public final class Payloads {
 
     private Payloads() {}
 
-    /** Converts to protobuf's bytes. */
     public static ByteString toWire(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.array(), bytes.arrayOffset(), bytes.size());
     }
 
-    /** Converts from protobuf's bytes. */
     public static Bytes fromWire(ByteString bytes) {
         if (bytes.isEmpty()) return Bytes.EMPTY;
         var whole = new WholeArray(bytes.size());
@@ -32,7 +30,7 @@ public final class Payloads {
         return whole.found == null ? Bytes.wrap(bytes.toByteArray()) : whole.found;
     }
 
-    /** Receives the arrays behind a byte string, and keeps the one that holds all of it. */
+    /** Captures a byte string's backing array without a copy, if one array holds all of it. */
     private static final class WholeArray extends ByteOutput {
 
         private final int size;

@@ -9,12 +9,15 @@ import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 
 /**
  * Raises the read limit of peer connections, so that each event loop iteration reads all that a
- * member has sent. Netty's default is 1 MiB, so under client load entries would wait for seconds,
- * and the heartbeats behind them.
+ * member has sent. With Netty's default of 1 MiB per iteration, log entries would wait for seconds
+ * under client load, and so would the heartbeats behind them.
  */
 public record PeerReadAhead(ConnectionTracker connections) implements ServerInterceptor {
 
-    /** Buffers read per iteration. At 64 KiB each, they hold a leader's 8 MiB in flight. */
+    /**
+     * How many buffers are read from a peer per event loop iteration. At 64 KiB each, they hold the
+     * 8 MiB that a leader may have in flight.
+     */
     static final int BUFFERS_MAX = 128;
 
     @Override

@@ -45,7 +45,6 @@ public record RemoteEnd(
         return of(call.getAttributes());
     }
 
-    /** The remote end, from a call's attributes. */
     public static RemoteEnd of(Attributes connection) {
         RemoteEnd known = connection.get(KEY);
         if (known != null) return known;
@@ -59,7 +58,6 @@ public record RemoteEnd(
         return known != null && known.isEncrypted();
     }
 
-    /** The other end of a connection without TLS. */
     public static RemoteEnd plain(InetSocketAddress address) {
         return new RemoteEnd(
                 address, ipAddress(address), false, Optional.empty(), Optional.empty(), List.of());

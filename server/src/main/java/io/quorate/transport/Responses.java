@@ -32,7 +32,7 @@ public final class Responses {
         if (!isCancelled(responses)) responses.onError(status);
     }
 
-    /** Ends a call before any service has it, and returns a listener that ignores the rest. */
+    /** Fails a call before it reaches a service. The listener returned ignores the client. */
     public static <Q> ServerCall.Listener<Q> refuse(
             ServerCall<Q, ?> call, StatusRuntimeException why) {
         call.close(

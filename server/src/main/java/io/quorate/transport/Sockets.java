@@ -42,7 +42,6 @@ public final class Sockets {
                 Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
-    /** A listening socket. */
     public static ServerChannel server(ConnectionTracker connections) {
         ServerChannel listening =
                 Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();

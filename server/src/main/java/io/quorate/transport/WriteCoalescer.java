@@ -11,10 +11,10 @@ import java.util.List;
 
 /**
  * Coalesces the small writes between two flushes into one buffer. HTTP/2 writes five buffers for
- * one small response. Without this, a flush of thirty responses would give the kernel a list of 150
- * pieces, and keep an entry and a promise for each.
+ * one small response. Without coalescing, a flush of thirty responses would pass 150 pieces to the
+ * kernel, and Netty would track an entry and a promise for each.
  *
- * <p>The promise of a write completes when the buffer with its copy was written.
+ * <p>A write's promise completes when the combined buffer has been written.
  */
 public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
@@ -25,8 +25,8 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     private static final int COALESCED_BYTES_MAX = 32 << 10;
 
     /**
-     * The array in which the pieces are joined. Appending to a Netty buffer costs several times as
-     * much, above all in a process with TLS, which uses many kinds of buffers.
+     * The array in which small writes are joined. Appending to a Netty buffer would cost several
+     * times as much, especially with TLS, where the process uses many buffer classes.
      */
     private static final ThreadLocal<byte[]> SCRATCH =
             ThreadLocal.withInitial(() -> new byte[COALESCED_BYTES_MAX]);

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Makes the console's calls, so that the console shows what clients see. They go through this
- * node's dispatcher. Any thread may use it. Responses arrive on its own event loop.
+ * Makes the web console's API calls. They go through this node's dispatcher, so the console shows
+ * what clients see. Any thread may use it. Responses arrive on a separate event loop.
  */
 public final class InternalClient implements AutoCloseable {
 
@@ -64,9 +64,9 @@ public final class InternalClient implements AutoCloseable {
     private final Optional<String> secret;
 
     /**
-     * @param loop an event loop of its own, so that it takes no time from the replica
-     * @param clusterId the cluster to ask, even if another one answers at a member's address
-     * @param locationOf where a keyspace lives, unless that is group 1
+     * @param loop a separate event loop, so that the console takes no time from the replica
+     * @param clusterId the expected cluster id; a member of another cluster refuses the call
+     * @param locationOf finds a keyspace's group; empty for a keyspace in group 1
      */
     public InternalClient(
             EventLoopGroup loop,
@@ -92,8 +92,8 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * A client that calls for a browser. This node forwards its calls for other members, so the
-     * secret never leaves this machine.
+     * A copy of this client that uses a browser's address and credential. Its calls to other
+     * members are forwarded by this node, so the secret never leaves this machine.
      *
      * @param secret a token or an API key; empty only to sign in
      */
@@ -101,7 +101,7 @@ public final class InternalClient implements AutoCloseable {
         return new InternalClient(this, browser, secret.orElse(""));
     }
 
-    /** A token for a password. */
+    /** Signs a user in with a password, and returns the token. */
     public CompletionStage<String> signIn(String user, String password) {
         var request = SignInRequest.newBuilder().setUser(user).setPassword(password).build();
         return call(
@@ -174,7 +174,6 @@ public final class InternalClient implements AutoCloseable {
             boolean isConnected,
             double clockMillis) {}
 
-    /** The status of this node. */
     public CompletionStage<Member> status() {
         return status(new Metadata());
     }

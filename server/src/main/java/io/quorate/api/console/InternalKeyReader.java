@@ -42,10 +42,10 @@ public final class InternalKeyReader {
     }
 
     /**
-     * A key, an earlier version of it, or a sibling. Quorum keyspaces have 0 for revisions and
-     * versions.
+     * One value of a key: the current one, an earlier version, or one of several concurrent values
+     * (siblings). In a quorum keyspace, the revisions and the version are 0.
      *
-     * @param value its first bytes; none if the request was for keys only
+     * @param value the value's first bytes; empty if the request was for keys only
      * @param valueBytes the size of the whole value
      */
     public record Key(
@@ -56,7 +56,7 @@ public final class InternalKeyReader {
             long modRevision,
             long version) {}
 
-    /** The keys that were found, and the revision that they show. */
+    /** The keys that were found, and the revision at which they were read. */
     public record Found(List<Key> keys, boolean hasMore, long revision, String node) {}
 
     /** A keyspace, what it holds, and its limits; 0 for no limit. */
@@ -69,11 +69,10 @@ public final class InternalKeyReader {
             long valueBytesMax,
             long createdRevision) {}
 
-    /** All keyspaces, and the revision that they show. */
+    /** All keyspaces, and the revision at which they were read. */
     public record AllKeyspaces(
             List<Keyspace> keyspaces, boolean hasMore, long revision, String node) {}
 
-    /** Lists all keyspaces. */
     public CompletionStage<AllKeyspaces> keyspaces(ReplicaInput.ReadLevel level) {
         var request = ListKeyspacesRequest.newBuilder().setContext(now("", level)).build();
         return client.callIn(
@@ -117,7 +116,7 @@ public final class InternalKeyReader {
                 keyspace, KvGrpc.getRangeMethod(), request, InternalKeyReader::ofPages);
     }
 
-    /** Collects the keys of a range. A page repeats a key for each of its siblings. */
+    /** Collects a range's keys. Skips duplicates, as a key is listed once per sibling value. */
     private static Found ofPages(List<RangeResponse> pages) {
         List<Key> keys = new ArrayList<>();
         for (RangeResponse page : pages)
@@ -132,7 +131,6 @@ public final class InternalKeyReader {
         return get(key, now(keyspace, level));
     }
 
-    /** The version of a key at a revision. */
     public CompletionStage<Found> get(String keyspace, Bytes key, long revision) {
         return get(
                 key,

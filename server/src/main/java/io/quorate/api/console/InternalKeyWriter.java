@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 public final class InternalKeyWriter {
 
-    /** How often a write is sent if the leadership moves while it is forwarded. */
+    /** How many times a write is tried if the leader changes while the write is being forwarded. */
     private static final int ATTEMPTS_MAX = 3;
 
     private final InternalClient client;
@@ -38,7 +38,6 @@ public final class InternalKeyWriter {
         this.client = client;
     }
 
-    /** The outcome of a write. */
     public sealed interface Outcome {
 
         /** The write made this revision, or found nothing to delete. */
@@ -69,7 +68,10 @@ public final class InternalKeyWriter {
                 new Outcome.NotDone(failure.getCause().getMessage()));
     }
 
-    /** Adds a read's causal context, so that the put replaces the values instead of adding one. */
+    /**
+     * A request context with the causal context (version vector) of an earlier read. In a quorum
+     * keyspace, a put with it replaces the values that were read, instead of adding a sibling.
+     */
     private static RequestContext replacing(String keyspace, GetResponse seen) {
         var options =
                 QuorumOptions.newBuilder().setContext(seen.getHeader().getQuorum().getContext());

@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 
 /**
  * etcd's calls to enable, disable and use authentication. In etcd, anybody can set up users while
- * authentication is off, but Quorate has users only while it is on. So the first such call turns it
- * on in open mode: anonymous has the role root, and etcd's clients still see "off". Runs on the
- * event loop.
+ * authentication is off, but Quorate has users only while it is on. So the first call that sets up
+ * a user or role turns authentication on in "open mode". In that mode anonymous callers have the
+ * role root, and etcd's clients are told that authentication is off. Runs on the event loop.
  */
 final class AuthSwitch {
 
@@ -96,7 +96,7 @@ final class AuthSwitch {
                                         .build());
     }
 
-    /** Enables authentication by revoking all of anonymous's roles. */
+    /** Serves AuthEnable: revokes all roles of the user anonymous, so callers must sign in. */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.caughtUp()
                 .thenCompose(
@@ -112,8 +112,8 @@ final class AuthSwitch {
     }
 
     /**
-     * Whether root has a password, or the caller has a client certificate and so can get a
-     * certificate for root too.
+     * Whether root could sign in once authentication is on. That needs a password for root, or a
+     * caller with a client certificate, who is assumed to be able to get one for root too.
      */
     private static boolean canRootSignIn(EtcdCall call) {
         return accounts(call)

@@ -66,7 +66,7 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** The methods for inspecting one member, which it serves even while turning clients away. */
+    /** Operators' methods, which a member serves even while it refuses other etcd calls. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final Set<String> READ_ONLY =
@@ -108,7 +108,8 @@ public final class EtcdApi {
     /**
      * The parts of group 1 that etcd's API reads directly.
      *
-     * @param isFenced whether the node's site has stopped, so that no election will help
+     * @param isFenced whether the node's site has stopped serving, because another site was or may
+     *     be promoted
      * @param isRemoved whether the node was removed from the cluster
      */
     public record FirstGroup(
@@ -258,7 +259,6 @@ public final class EtcdApi {
                 EtcdAuth::revoke);
     }
 
-    /** Whether a method of etcd's API changes no data. */
     public static boolean isReadOnly(MethodDescriptor<?, ?> method) {
         return READ_ONLY.contains(method.getBareMethodName());
     }
@@ -280,8 +280,9 @@ public final class EtcdApi {
     }
 
     /**
-     * Whether a call that asks for a leader waits for an election instead of failing at once. Go's
-     * client ends a stream for good after "no leader", also if only its sign-in gets that error.
+     * Whether a call with the require-leader header waits for an election instead of failing at
+     * once. Streams and sign-ins wait, because etcd's Go client abandons a stream for good if the
+     * stream, or the sign-in before it, fails with "no leader".
      */
     private static boolean waitsForElection(MethodDescriptor<?, ?> method, FirstGroup first) {
         return first.mayGetLeader()

@@ -36,8 +36,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * etcd's calls for users and roles, built on Quorate's. Lists leave out the user anonymous and its
- * role. Runs on the event loop.
+ * Implements etcd's calls for users and roles with Quorate's own API. The lists of users and roles
+ * leave out the user anonymous and its role. Runs on the event loop.
  */
 final class EtcdAuth {
 

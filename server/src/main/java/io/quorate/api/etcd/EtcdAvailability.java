@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member accepts etcd's clients. They spread their calls over all members that
- * respond, so they assume that a member does not respond while it catches up after its start, or
- * once it is removed. Runs on the event loop.
+ * Decides whether this member accepts etcd's clients. It refuses them while it is far behind after
+ * its start, and once it is removed from the cluster. These clients spread their calls over all
+ * members that respond, and expect a member in either state not to respond. Runs on the event loop.
  */
 final class EtcdAvailability {
 
@@ -44,7 +44,7 @@ final class EtcdAvailability {
         this.sync = sync;
     }
 
-    /** The only error after which etcd's Go client retries a write, at its next endpoint. */
+    /** The only error that makes etcd's Go client retry a write at another member. */
     static StatusRuntimeException turnedAway() {
         return Status.UNAVAILABLE
                 .withDescription("there is no connection available")
@@ -79,8 +79,8 @@ final class EtcdAvailability {
     }
 
     /**
-     * Whether this member is far behind. One without a leader is not: it cannot catch up, so it
-     * serves what needs no leader.
+     * Whether this member is far behind. A member without a leader never counts as behind: it
+     * cannot catch up anyway, so it serves the calls that need no leader.
      */
     private boolean isBehind() {
         return !hasCaughtUp
@@ -97,7 +97,7 @@ final class EtcdAvailability {
         return first.isRemoved().getAsBoolean() || isBehind();
     }
 
-    /** Completes when a call may read or write keys, or fails as {@link #turnedAway}. */
+    /** Completes when a call may use keys. Fails if this member is far behind or removed. */
     CompletableFuture<Void> admit() {
         if (hasCaughtUp && !turnsAway()) return completedFuture(null);
         return settled.thenRun(

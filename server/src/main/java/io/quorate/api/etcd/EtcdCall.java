@@ -61,8 +61,8 @@ import java.util.function.UnaryOperator;
 final class EtcdCall {
 
     /**
-     * How long to retry, as long as etcd itself waits. This covers an election, because etcd's
-     * clients do not retry writes.
+     * How long this member retries a call, which matches etcd's own request timeout. It must
+     * outlast an election, because etcd's clients do not retry writes.
      */
     private static final long RETRY_TIMEOUT_MILLIS = 7_000;
 
@@ -126,12 +126,11 @@ final class EtcdCall {
         return node.header(own.getRevision());
     }
 
-    /** A response that has only a header. */
     Etcd.HeaderResponse acknowledge() {
         return Etcd.HeaderResponse.newBuilder().setHeader(header()).build();
     }
 
-    /** A response that has only a header, once this member has {@link #applied} the write. */
+    /** Waits until this member has applied the write, then returns a header-only response. */
     CompletableFuture<Etcd.HeaderResponse> acknowledge(ResponseHeader ofWrite) {
         var response = Etcd.HeaderResponse.newBuilder();
         return applied(ofWrite).thenApply(header -> response.setHeader(header).build());
@@ -155,7 +154,7 @@ final class EtcdCall {
         }
     }
 
-    /** Sends the response of a unary call. It counts toward the user's limit until it is read. */
+    /** Sends a unary response, which counts toward the user's memory limit until it is read. */
     <A extends Message> void respond(StreamObserver<A> responses, A response) {
         context.run(() -> CallMeter.ofCall().holdResponse(response));
         Responses.send(responses, response);
@@ -170,7 +169,7 @@ final class EtcdCall {
         return hasEnded;
     }
 
-    /** An open call of Quorate's API. */
+    /** One in-process call of Quorate's API, made on behalf of this etcd call. */
     final class Exchange<Q, A> implements LocalCall.Caller<A> {
 
         private final LocalCall.Caller<A> caller;
@@ -181,7 +180,7 @@ final class EtcdCall {
             this.call = new LocalCall<>(node.loop(), its, connection, method, List.of(), this);
         }
 
-        /** Starts the call at the dispatcher. The caller may learn its end before this returns. */
+        /** Starts the call at the dispatcher. The call may end before this method returns. */
         void start(Q request) {
             if (hasEnded()) {
                 caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
@@ -284,7 +283,10 @@ final class EtcdCall {
             };
         }
 
-        /** Whether the request waits in a lock's queue. As in etcd, that outlasts any election. */
+        /**
+         * Whether the request continues to wait in a lock's queue. As in etcd, such a request is
+         * retried however long the cluster takes to elect a leader.
+         */
         private boolean waitsInItsPlace() {
             return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
                     || (request instanceof CampaignRequest campaign
@@ -335,8 +337,8 @@ final class EtcdCall {
         }
 
         /**
-         * Whether to retry after this failure. A write refused as overload is not retried, because
-         * its client may have given up.
+         * Whether to retry after this failure. A write that was refused for overload is not
+         * retried, because its client may have given up. A write that met a locked key is retried.
          */
         private boolean mayPass(ErrorDetail detail) {
             if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
@@ -367,7 +369,7 @@ final class EtcdCall {
         return over;
     }
 
-    /** Completes when this node has applied all that was acknowledged before. */
+    /** Completes when this node has applied every write that was acknowledged before this call. */
     CompletableFuture<Void> caughtUp() {
         return await(this::catchUp, EtcdError.NO_LEADER, System.nanoTime());
     }
@@ -402,8 +404,8 @@ final class EtcdCall {
     }
 
     /**
-     * Waits until this node has applied a revision. Gives false during an election or if this node
-     * lags, although the write is done.
+     * Waits until this node has applied a revision. The result is false if the wait fails, as
+     * during an election or when this node lags. The write itself is committed either way.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
         if (node.revision() >= revision) return completedFuture(true);
@@ -422,8 +424,8 @@ final class EtcdCall {
     }
 
     /**
-     * Completes when the revision is at least 1, because clients take 0 for "none". The first call
-     * that finds 0 makes a no-op change to the default keyspace, which creates revision 1.
+     * Completes when the store's revision is at least 1, because etcd's clients take revision 0 for
+     * "none". In an empty store, this creates revision 1 by a no-op change to the default keyspace.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node.revision() > 0) return completedFuture(null);

@@ -46,7 +46,7 @@ final class EtcdCluster {
                 .thenApply(members -> members(call, members));
     }
 
-    /** Builds the member list. Clients adopt these URLs, so they have this connection's scheme. */
+    /** Builds the member list. Clients dial its URLs, so they use https if this call does. */
     private static Etcd.MembersResponse members(EtcdCall call, List<Member> members) {
         String scheme = call.isEncrypted() ? "https://" : "http://";
         var response = Etcd.MembersResponse.newBuilder().setHeader(call.header());

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  */
 final class EtcdErrors implements ServerInterceptor {
 
-    /** Methods that are safe to retry, but that clients retry only after UNAVAILABLE. */
+    /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
     private static final Set<String> REPEATABLE =
             Set.of(
                     "Range",
@@ -66,8 +66,9 @@ final class EtcdErrors implements ServerInterceptor {
         if (status.isOk()) return status;
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // A caller with an expired token may exceed the small budget for unauthenticated calls.
-        // Tell it to sign in again, not that the member is overloaded.
+        // A call with an expired token counts as unauthenticated, and may exceed the small memory
+        // budget for such calls. Then report an invalid token rather than overload, so that the
+        // client signs in again.
         boolean hasEndedToken =
                 meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()
@@ -117,7 +118,7 @@ final class EtcdErrors implements ServerInterceptor {
         return GrpcErrors.detailOf(failure).getReason() == reason;
     }
 
-    /** After a failure that has this reason, goes on with another attempt. */
+    /** If the attempt fails with this reason, continues with {@code next} instead. */
     static <T> CompletableFuture<T> fallBack(
             CompletableFuture<T> attempt, ErrorReason reason, Supplier<CompletableFuture<T>> next) {
         return attempt.exceptionallyCompose(

@@ -144,7 +144,7 @@ final class EtcdLeases {
         return call.caughtUp().thenApply(_ -> response.setHeader(call.header()));
     }
 
-    /** Lists a lease's keys. The user needs read access to the range from the first to the last. */
+    /** Lists a lease's keys. The user needs read access to the whole range that they span. */
     private static CompletableFuture<List<ByteString>> keys(EtcdCall call, long lease) {
         var found = new CompletableFuture<Optional<List<Bytes>>>();
         EventLoop loop = call.node().loop();

@@ -121,8 +121,9 @@ final class EtcdLocks {
     }
 
     /**
-     * Acquires a lock. The first attempt returns at once and outlives the caller, so that the queue
-     * entry is always known and can be removed.
+     * Acquires a lock. The first attempt only joins the queue, without waiting, and is not canceled
+     * if the caller leaves. So this member always learns which queue entry it created, and can
+     * remove it.
      */
     private static CompletableFuture<Place> acquire(
             EtcdCall call, long requested, Attempt attempt) {
@@ -142,7 +143,7 @@ final class EtcdLocks {
                 PLACE_LOST);
     }
 
-    /** Waits for the lock. As in etcd, a caller that leaves or gets an error leaves the queue. */
+    /** Waits for the lock. As in etcd, a disconnect or an error removes the caller's entry. */
     private static void await(
             EtcdCall call,
             CompletableFuture<Place> result,
@@ -169,8 +170,9 @@ final class EtcdLocks {
     }
 
     /**
-     * Tells the caller that it holds the lock, even if this member fails to apply that revision in
-     * time. If the caller got an error instead, it would hold the lock without knowing.
+     * Tells the caller that it holds the lock, once this member has applied the lock's revision or
+     * has given up waiting for that. Reporting an error instead would leave the caller holding the
+     * lock without knowing.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(

@@ -34,7 +34,8 @@ final class EtcdRanges {
 
     CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
         RangeQuery query = RangeQuery.of(request);
-        // Catch up first: etcd reports the newest revision even for a read of the past.
+        // Catch up with the leader first: as in etcd, the response header carries the newest
+        // revision, even for a read at a past revision.
         CompletableFuture<Void> current =
                 query.isOfPast() && !request.getSerializable()
                         ? call.caughtUp()
@@ -138,7 +139,6 @@ final class EtcdRanges {
                         });
     }
 
-    /** Collects the pages of one attempt to read a range. */
     private static final class Pages {
 
         private final EtcdCall call;
@@ -163,8 +163,9 @@ final class EtcdRanges {
         }
 
         /**
-         * The response. Serialized keys are added as an unknown field with the number of {@code
-         * kvs}, which is identical on the wire.
+         * Builds the response. Keys that are already serialized are added as an unknown protobuf
+         * field with the field number of {@code kvs}. On the wire, that is the same as {@code kvs}
+         * itself.
          */
         Etcd.RangeResponse.Builder response() {
             if (takesOnlyOne) return response;
@@ -193,8 +194,9 @@ final class EtcdRanges {
         }
 
         /**
-         * Adds a page, and returns whether to read on. Only a range with a limit may be cut short,
-         * because Kubernetes ignores {@code more} without one.
+         * Adds a page, and returns whether to read the next one. An oversized range is cut short
+         * only if the request has a limit, because Kubernetes ignores the flag {@code more}
+         * otherwise. Without a limit, it fails.
          */
         private boolean add(RangeResponse page) {
             isComplete = page.getLast();

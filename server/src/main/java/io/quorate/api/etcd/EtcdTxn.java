@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One attempt at an etcd transaction. It first reads what Quorate's transactions cannot: ranges at
- * past revisions, which do not change, and the keys of puts that keep a value or a lease. It
- * commits only if those keys have not changed since. Runs on the event loop.
+ * One attempt at an etcd transaction. Quorate's transactions cannot read at a past revision, nor
+ * serve a put with {@code ignore_value} or {@code ignore_lease}. So this class does those reads
+ * beforehand. The transaction commits only if the keys of such puts have not changed since; past
+ * revisions never change. Runs on the event loop.
  */
 final class EtcdTxn {
 
@@ -92,8 +93,9 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether a negative revision counts as compacted. The oldest allowed revision is -1 until the
-     * first compaction, and 0 afterwards. etcd rejects lower ones only in a transaction.
+     * Whether a read at this negative revision fails as "compacted", as it does in an etcd
+     * transaction. etcd's lowest allowed revision is -1 until the first compaction, and 0
+     * afterwards. Outside transactions it does not check.
      */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);
@@ -117,7 +119,7 @@ final class EtcdTxn {
                         });
     }
 
-    /** Reads at a past revision. If that is unreadable, only a branch that is taken fails. */
+    /** Reads at a past revision. An error fails the transaction only if this branch is taken. */
     private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
         var range = step.query().request().toBuilder().setSerializable(false).build();
         var read = ranges.range(call, range).thenApply(found -> known(step, count(found)));
@@ -126,7 +128,7 @@ final class EtcdTxn {
                 read, ErrorReason.FUTURE_REVISION, () -> failing(EtcdError.FUTURE_REVISION));
     }
 
-    /** Charges a preliminary read against the size limit of a transaction's reads. */
+    /** Counts a read made before the transaction toward the size limit on a transaction's reads. */
     private <M extends Message> M count(M found) {
         readBytes += found.getSerializedSize();
         if (readBytes > Limits.ENTRY_BYTES_MAX) throw EtcdError.TOO_LARGE.exception();

@@ -31,8 +31,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private static final int FRAGMENT_BYTES = 1 << 20;
 
     /**
-     * A revision larger than this is sent in fragments, even if the client did not ask for them.
-     * Only a bulk delete makes one.
+     * If one revision's events exceed this size, they are sent in fragments, even if the client did
+     * not ask for that. Only a bulk delete makes so large a revision.
      */
     private static final int REVISION_BYTES_MAX = 12 << 20;
 
@@ -53,7 +53,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private Runnable requestProgress = () -> {};
     private long heldBytes;
 
-    /** The part of {@code heldBytes} that is not yet reported to {@link #partial}. */
+    /** The buffered bytes not yet charged to the node's memory limit, {@link #partial}. */
     private long unreportedBytes;
 
     private long through;
@@ -81,7 +81,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                         this);
     }
 
-    /** Starts the watch. For a future revision, starts at the next one and drops earlier events. */
+    /** Starts the watch. If its start revision is in the future, earlier events are dropped. */
     void start(EtcdKeys keys) {
         long start = request.getStartRevision();
         var watch =
@@ -127,8 +127,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Asks the watch hub (which sends events to all watches) for a prompt response, even if it only
-     * reports progress.
+     * Makes the underlying Quorate watch respond soon, with a progress report if it has no events.
      */
     void requestProgress() {
         requestProgress.run();
@@ -193,8 +192,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Sends complete revisions, because clients resume after the revision of their last event. An
-     * oversized revision goes in fragments.
+     * Sends the buffered events, in whole revisions only: after a reconnect, a client resumes at
+     * the revision after its last event. An oversized revision is sent in fragments.
      */
     private void sendEvents() {
         int whole = 0;

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One stream of etcd's Watch service, with any number of watches. Clients match confirmations to
- * their requests by order, so it reads a request only after answering the last. Runs on the event
- * loop.
+ * One stream of etcd's Watch service, with any number of watches. Clients match "created" responses
+ * to their requests by order. So the stream reads the next request only after it has answered the
+ * previous one. Runs on the event loop.
  */
 final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
@@ -52,7 +52,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     private final List<Etcd.WatchResponse.Builder> deferred = new ArrayList<>();
 
-    /** The revision that a progress request has to reach; 0 if there is none. */
+    /** The revision that all watches must reach to answer a progress request; 0 if none waits. */
     private long progressTarget;
 
     private long nextId;
@@ -107,8 +107,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * An equivalent request of at most a few KiB. A watch keeps its request in memory, outside any
-     * budget.
+     * Shrinks a request to an equivalent one of bounded size, by cutting overlong keys and dropping
+     * repeated filters. A watch keeps its request in memory, and no budget counts that.
      */
     private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
         var kept =
@@ -166,9 +166,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Answers a progress request once all watches have caught up. Clients resume all watches after
-     * the reported revision: a higher one than a watch has reached would lose events, and a lower
-     * one than it has sent would repeat them.
+     * Answers a progress request once all watches have caught up. After a reconnect, a client
+     * resumes all its watches after the reported revision. So every watch must have reached that
+     * revision, or events would be lost. And none may have sent a later event, or that would be
+     * repeated.
      */
     private void checkProgress(boolean asksAtOnce) {
         if (watches.isEmpty()) progressTarget = 0;

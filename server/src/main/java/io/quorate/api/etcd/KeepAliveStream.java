@@ -32,7 +32,7 @@ final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest
         responses.setOnReadyHandler(this::next);
     }
 
-    /** Sends finished responses, and asks for another request only if the client keeps reading. */
+    /** Sends finished responses. Asks for another request only if the client is reading. */
     private void next() {
         if (call.hasEnded()) return;
         while (!inFlight.isEmpty() && inFlight.peek().state() == Future.State.SUCCESS)

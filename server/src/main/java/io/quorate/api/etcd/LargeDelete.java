@@ -104,8 +104,9 @@ final class LargeDelete {
     }
 
     /**
-     * Halves a part that was too large, or fails. Once a part is deleted, the error must be a
-     * timeout (outcome unknown).
+     * Retries with half as many keys if a part was too large, and otherwise fails the delete. If
+     * earlier parts are already deleted, it reports a timeout, which tells the client that the
+     * outcome is unknown.
      */
     private Void failed(Throwable why) {
         if (EtcdErrors.has(why, ErrorReason.TOO_LARGE) && partKeys > 1) {

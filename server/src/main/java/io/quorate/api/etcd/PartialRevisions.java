@@ -8,9 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the memory that a node's watches use to buffer incomplete revisions. Beyond the limit only
- * the oldest buffering watch proceeds, even if its client reads nothing: what it sends is charged
- * to the response budget. Used on the event loop.
+ * Limits the memory in which a node's watches buffer the events of incomplete revisions. Over the
+ * limit, all watches pause except the one that has been buffering longest. That one continues even
+ * if its client reads nothing, and the response budget counts what it sends. Used on the event
+ * loop.
  */
 final class PartialRevisions {
 

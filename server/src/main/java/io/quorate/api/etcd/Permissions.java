@@ -42,7 +42,7 @@ final class Permissions {
         return grants;
     }
 
-    /** Converts etcd's key range. An empty key with an end means from the first key on. */
+    /** Converts etcd's key range. In a range, an empty start key means the lowest key. */
     private static KeyRange range(ByteString key, ByteString end) {
         boolean isFromFirst = !end.isEmpty() && (key.isEmpty() || key.equals(EtcdKeys.ZERO));
         var keys =

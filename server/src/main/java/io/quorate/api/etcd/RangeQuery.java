@@ -9,7 +9,7 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRead;
 
-/** An etcd range request in Quorate's terms. etcd takes negative numbers as 0. */
+/** An etcd range request in Quorate's terms. As in etcd, a negative limit or minimum means 0. */
 record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
     /** Validates a range request. Throws etcd's error if it is invalid. */

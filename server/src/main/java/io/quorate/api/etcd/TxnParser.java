@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class TxnParser {
 
-    /** How many more operations are allowed. This bounds the quadratic check for duplicates. */
+    /** How many more operations are allowed. It bounds the quadratic search for repeated keys. */
     private int left = Limits.TXN_TOTAL_MAX;
 
     private TxnParser() {}
@@ -79,8 +79,8 @@ final class TxnParser {
     }
 
     /**
-     * Rejects steps that write the same key. The two branches of a nested transaction exclude each
-     * other, so they may.
+     * Rejects a list in which a put and another write touch the same key. The two branches of a
+     * nested transaction may write the same key, because only one of them runs.
      */
     private static void refuseDuplicates(List<TxnStep> steps) {
         List<TxnStep> earlier = new ArrayList<>();

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  *
  * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate a condition sees
  * the operations before it. Where that matters the condition is hoisted: {@code [put, if C then A
- * else B]} becomes {@code [if C then [put, A] else [put, B]]}. A step that fails is hoisted in the
- * same way, until it is in a list that can be left out whole.
+ * else B]} becomes {@code [if C then [put, A] else [put, B]]}. Conditions that lead to a failing
+ * step are hoisted too, so that no operation runs on the way to that step.
  */
 final class TxnPlan {
 
@@ -149,8 +149,9 @@ final class TxnPlan {
     }
 
     /**
-     * Translates a compare. Quorate takes neither empty ranges nor negative numbers, so those
-     * become an empty result if always true, or else a compare that is always false.
+     * Translates a compare. Quorate's compares accept neither empty ranges nor negative numbers,
+     * but the result of such a compare is known in advance. If it is true, this returns empty. If
+     * it is false, this returns a compare that always fails.
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);
@@ -276,7 +277,7 @@ final class TxnPlan {
         return decisions.get(txn);
     }
 
-    /** The response to a transaction, in the form of its request. Its header is empty. */
+    /** Builds etcd's response to a transaction, nested like the request, with an empty header. */
     Etcd.TxnResponse.Builder response(Etcd.RequestOp txn) {
         var response =
                 Etcd.TxnResponse.newBuilder()

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A step of an etcd transaction. {@code origin} is the requested operation that it answers. */
+/** A step of an etcd transaction. {@code origin} is the client's operation that it came from. */
 sealed interface TxnStep {
 
     record Put(Etcd.RequestOp origin, Etcd.PutRequest request) implements TxnStep {}

@@ -50,16 +50,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean isCancelled;
 
     /**
-     * The request of a unary call waits here until the client has ended its side. gRPC would keep
-     * it in a buffer until then, and never free the buffer if the call is cancelled or refused
+     * The request of a unary call, held here until the client half-closes. If it were sent at once,
+     * gRPC would buffer it until then, and leak the buffer if the call is cancelled or refused
      * first.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
-    /** Whether the leader may still get messages. */
+    /** Whether the call to the leader can still take requests: not half-closed or cancelled. */
     private boolean isOpen = true;
 
-    /** Why this node forwards no more of the stream. */
+    /** Why this node stopped forwarding the stream's requests; empty if it has not. */
     private Optional<Failure> earlyEndCause = Optional.empty();
 
     private Runnable onEnd = () -> {};
@@ -190,7 +190,6 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         onEnd.run();
     }
 
-    /** Sets what runs when the client's call is over. */
     void onEnd(Runnable action) {
         onEnd = action;
     }
@@ -200,8 +199,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         if (status.isOk() && earlyEndCause.isPresent()) {
             refuse(failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
-            // This node was removed, and does not know it yet. Another member will serve the
-            // client.
+            // The leader says that this node was removed from the cluster. Send the client to
+            // another member.
             refuse(unreachable.get());
         } else if (status.isOk() || isTyped(status, trailers)) {
             client.close(status, trailers);
@@ -221,8 +220,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The error for a call that the leader has not answered. A stream that reached the leader gets
-     * no typed error, which its client would take to mean that nothing more was done.
+     * The error for a forwarded call that the leader has not answered. Empty for a stream that
+     * reached the leader: an error with details would tell the client that its unanswered
+     * operations were not done, which is unknown.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
@@ -232,7 +232,6 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         return Optional.of(failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer")));
     }
 
-    /** Passes the leader's responses on to the client. */
     private final class ResponseListener extends ClientCall.Listener<A> {
 
         @Override

@@ -24,15 +24,16 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The connections on which this node forwards clients' calls to leaders. All groups with the same
- * leader share one. It goes to the leader's peer address, because members always reach each other
- * there. The members' own messages use another connection, because large requests would delay them.
- * Owned by the event loop.
+ * leader share one connection. It goes to the leader's peer address, where members can always reach
+ * each other. Replication messages use a different connection, so that large requests do not delay
+ * them. Owned by the event loop.
  */
 public final class ForwardingChannels {
 
     /**
-     * The idle timeout, shorter than the leader's. If the leader closed the connection just as a
-     * call was sent, the call's outcome would be unknown.
+     * The idle timeout. It is shorter than the leader's, so that this node closes an idle
+     * connection first. If the leader closed it just as a call was sent, the call's outcome would
+     * be unknown.
      */
     private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
 
@@ -87,7 +88,7 @@ public final class ForwardingChannels {
         return new CachedChannel(to.address(), new Target(to.id(), channel));
     }
 
-    /** The shared channel to any node, for this node's own requests, which name its cluster. */
+    /** A channel to any node, for this node's own requests. Its calls carry the cluster id. */
     public Optional<Channel> channelTo(NodeId node, String address, long clusterId) {
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));

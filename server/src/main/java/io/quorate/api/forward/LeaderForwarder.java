@@ -71,8 +71,8 @@ public final class LeaderForwarder {
     }
 
     /**
-     * Forwards no more calls, and ends each stream once the leader has answered what it has got. A
-     * stream would otherwise go on until this node cuts it, with writes in flight.
+     * Stops forwarding new calls, and ends each forwarded stream once the leader has answered its
+     * pending requests. Otherwise the shutdown would cut the stream with writes in flight.
      */
     public void stop() {
         isStopping = true;

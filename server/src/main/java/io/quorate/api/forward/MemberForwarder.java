@@ -24,7 +24,6 @@ public record MemberForwarder(
         NodeId self,
         Supplier<Members> members) {
 
-    /** Whether a call names another member than this one. */
     public boolean isForOther(Metadata headers) {
         String requested = headers.get(MemberHeader.KEY);
         return requested != null && !requested.equals(self.name());

@@ -21,8 +21,9 @@ public record ClientWrite<T>(
         BiFunction<Outcome, ReplicaPosition, T> response) {
 
     /**
-     * The outcome to report. The state machine recognizes a retry only by a checksum, so it may
-     * return the outcome of another write with the same sequence number. Such an outcome becomes a
+     * The outcome to report to the client. If a client reuses a sequence number for a different
+     * write, and the checksums collide, the state machine takes it for a retry and returns the
+     * earlier write's outcome. An outcome of the wrong kind reveals that, and is turned into a
      * rejection.
      */
     public Outcome validate(Outcome outcome) {

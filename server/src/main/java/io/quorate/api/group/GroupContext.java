@@ -34,7 +34,7 @@ public record GroupContext(
         GrpcErrors failures) {
 
     /**
-     * @param pool runs reads of views; must not be the event loop
+     * @param pool runs long reads on snapshots of the store; must not be the event loop
      */
     public static GroupContext of(
             ReplicaMailbox mailbox,

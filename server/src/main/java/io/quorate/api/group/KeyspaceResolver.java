@@ -45,7 +45,6 @@ public record KeyspaceResolver(
     /** A keyspace id that is never assigned. The state machine refuses every command for it. */
     private static final int NONE = 0;
 
-    /** Reads in a keyspace. */
     public interface KeyspaceReader {
         /** Called when the state is as current as requested, and the keyspace exists in it. */
         void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
@@ -88,8 +87,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The keyspace id of a write, if this node knows it and the keyspace of the write's fencing
-     * token.
+     * The id of a write's keyspace. Empty if this node does not know that keyspace, or the one that
+     * the write's fencing token names.
      */
     public Optional<Integer> ofWrite(RequestContext write) {
         boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
@@ -217,7 +216,8 @@ public record KeyspaceResolver(
 
         /**
          * Redirects the client if the keyspace lives in another group. The read may have failed
-         * only because it asked for a revision of that group, which group 1 has not reached.
+         * here only because it asked for a revision of that other group, which this group has not
+         * reached.
          */
         @Override
         public void failed(Failure why) {

@@ -19,18 +19,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The consistency level of a read. It makes the request to the replica and the header of the
- * response.
+ * The consistency level of a read. Each level builds its own read request for the replica, and its
+ * own response header.
  */
 public sealed interface ReadLevel {
 
     ReadLevel LINEARIZABLE = new Current(ReplicaInput.ReadLevel.LINEARIZABLE);
     ReadLevel EVENTUAL = new Current(ReplicaInput.ReadLevel.EVENTUAL);
 
-    /** The request to the replica. */
     ReplicaInput.Request read(ReadCallback callback);
 
-    /** The header of the response. */
     ResponseHeader header(ResponseHeaders headers, ReplicaPosition position);
 
     /** The level that a request asks for. Throws a gRPC error if its options are invalid. */
@@ -124,7 +122,7 @@ public sealed interface ReadLevel {
         }
     }
 
-    /** This node's state, once it includes what the session has seen. */
+    /** A read of this node's state, once that includes all that the session has seen. */
     record Session(
             SessionTokenState token,
             List<SessionGuarantee> guarantees,
@@ -138,8 +136,8 @@ public sealed interface ReadLevel {
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
                 throw GrpcErrors.invalid("unknown session guarantee");
             }
-            // Use the replica's own limit if the requested wait is zero, a day or more, or beyond
-            // 2^63 (negative here).
+            // Use the replica's own wait limit if the client asked for 0, or for a day or more. An
+            // unsigned value of 2^63 or more is negative here.
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             return new Session(

@@ -32,8 +32,8 @@ public record ViewReads(
         OpenReads ofNode) {
 
     /**
-     * How many views a node may have open. Each view keeps the store from reclaiming the rows that
-     * are visible in it.
+     * How many views (snapshots of the store) a node may have open. Each keeps the store from
+     * reclaiming the rows that are visible in it.
      */
     private static final int OPEN_MAX = 256;
 
@@ -64,9 +64,9 @@ public record ViewReads(
     }
 
     /**
-     * Takes a new view in place of a closed one, to continue at the same revision. This ignores the
-     * limit on open views, because a read that has begun should not fail. It needs no leader,
-     * because this node has applied the revision.
+     * Opens a new view (snapshot of the store) at the same revision, for a paused read whose view
+     * was closed. This ignores the limit on open views, because a read that has begun should not
+     * fail. It needs no leader, because this node has applied the revision.
      *
      * @param then called on the event loop; must {@link #close close} the view
      */
@@ -81,7 +81,6 @@ public record ViewReads(
                 new ReadLevel.AtRevision(revision), keyspace, Optional.empty(), caller, reader);
     }
 
-    /** How many views this node has open. */
     public int open() {
         return ofNode.views().get();
     }
@@ -114,7 +113,7 @@ public record ViewReads(
         names.readIn(ReadLevel.LINEARIZABLE, keyspace, guard.keys(keyspace), caller, ifAdmitted);
     }
 
-    /** Queries a view on the pool, closes the view, and then reports the result from the pool. */
+    /** Queries a view in the thread pool, closes the view, and calls {@code then} in the pool. */
     public <T> void onPool(
             KeyValueView view,
             FailureCallback caller,

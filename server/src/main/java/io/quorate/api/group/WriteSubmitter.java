@@ -44,8 +44,8 @@ public record WriteSubmitter(
     }
 
     /**
-     * The mailbox's input for a client's write. If the call ends before the write reaches the log,
-     * the write is dropped, because its client may have gone on to a newer write.
+     * Builds the replica's input for a client's write. If the call ends before the write reaches
+     * the log, the write is dropped, so that it cannot overwrite a newer write of the same client.
      */
     public <T> ReplicaInput.Write toInput(
             Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
@@ -82,9 +82,9 @@ public record WriteSubmitter(
     }
 
     /**
-     * Posts a command whose outcome may amount to a rejection, and responds to the call.
+     * Posts a command, checks its outcome, and responds to the call.
      *
-     * @param validate turns such an outcome into that rejection
+     * @param validate may replace the outcome with a rejection
      */
     public <T> void command(
             Permit permit,

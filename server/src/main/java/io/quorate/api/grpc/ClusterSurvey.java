@@ -25,9 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes have reported about their groups and rings, in rounds of polling. A busy group
- * never has all members at one index, so a member counts as caught up once it has applied what was
- * committed at the first round.
+ * What the nodes have reported about their groups and rings, over several rounds of polling. A
+ * member counts as caught up once it has applied what was committed at the first round. The target
+ * is fixed because the members of a busy group are never all at the same index.
  */
 final class ClusterSurvey {
 
@@ -53,12 +53,11 @@ final class ClusterSurvey {
         responses.putAll(round);
     }
 
-    /** The nodes that have responded. */
     SortedSet<NodeId> responders() {
         return new TreeSet<>(responses.keySet());
     }
 
-    /** The nodes that lag in a group in which they take part, and so may soon catch up. */
+    /** The nodes that lag in one of their groups, and may have caught up by the next poll. */
     SortedSet<NodeId> lagging() {
         return where(
                 (_, response) ->
@@ -75,7 +74,7 @@ final class ClusterSurvey {
         return where(id, this::isCaughtUp).contains(node);
     }
 
-    /** A group's availability, or empty if no node of this release knows the group's voters. */
+    /** A group's availability; empty if no node of this release has reported its voters. */
     Optional<GroupAvailability> of(GroupId id) {
         SortedSet<NodeId> up = up();
         SortedSet<NodeId> caughtUp = where(id, group -> participates(group) && isCaughtUp(group));
@@ -98,9 +97,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * A ring's availability. Nodes of an older release do not report which rings they serve, so
-     * their fully joined replicas count as serving, unless they reported another condition to this
-     * node's replica.
+     * A ring's availability. Nodes of an older release do not report which rings they serve. Such a
+     * node is assumed to serve the ring if it has fully joined it, unless it has told this node's
+     * replica otherwise.
      *
      * @param peers the other replicas as this node's replica knows them; empty if this node has
      *     none

@@ -122,7 +122,7 @@ final class ClusterSurveyor {
                                 (_, _) -> node.loop().execute(() -> then.accept(responses(calls))));
     }
 
-    /** The successful responses, except those from another node that took over a peer's address. */
+    /** The successful responses, except where a different node answered at a peer's address. */
     private static Map<NodeId, ListGroupsResponse> responses(
             Map<NodeId, CompletableFuture<ListGroupsResponse>> calls) {
         Map<NodeId, ListGroupsResponse> responses = new TreeMap<>();

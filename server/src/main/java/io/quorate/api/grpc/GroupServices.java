@@ -40,7 +40,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** All services of one consensus group. */
 final class GroupServices implements GroupCalls {
 
     private final ServiceContext node;

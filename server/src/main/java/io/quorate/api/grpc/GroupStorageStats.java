@@ -3,10 +3,8 @@ package io.quorate.api.grpc;
 /** Disk statistics of one group. Reading them is cheap, and safe from any thread. */
 public interface GroupStorageStats {
 
-    /** The first index that the journal holds. */
     long journalFirstIndex();
 
-    /** Bytes of the journal's files. */
     long journalBytes();
 
     /** About how long the journal currently takes to fsync a batch, in microseconds. */

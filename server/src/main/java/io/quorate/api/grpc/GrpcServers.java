@@ -81,20 +81,21 @@ public final class GrpcServers {
     /** The largest client message, in bytes, as in etcd. The largest command fits. */
     private static final int CLIENT_MESSAGE_BYTES_MAX = 2 << 20;
 
-    /** The largest peer message, in bytes: a full frame and one more message. */
+    /** The largest gRPC message from a peer, in bytes: a full batch plus one more message. */
     private static final int PEER_MESSAGE_BYTES_MAX = 8 << 20;
 
     /**
-     * The limit on connections to the peers' port: an old and a new one for each possible member,
-     * and as many for the calls that members forward.
+     * The limit on connections to the peer port: four for each possible member. A member has one
+     * connection for its own messages and one for forwarded calls, and each may briefly overlap
+     * with its replacement.
      */
     private static final int PEER_CONNECTIONS_MAX = 4 * Members.MEMBERS_MAX;
 
     private static final int METADATA_BYTES_MAX = 8 << 10;
 
     /**
-     * How much a client may send on a stream before the server asks for it: one batch of a
-     * pipeline.
+     * The HTTP/2 flow-control window: how much a client may send on a stream before the server
+     * reads it. It fits one batch of pipelined operations.
      */
     private static final int WINDOW_BYTES = 512 << 10;
 
@@ -283,8 +284,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Limits unauthenticated calls to Quorate's API. Only methods open to everyone need it, since
-     * the others refuse such a caller before reading its request.
+     * Applies the limits for unauthenticated callers to Quorate's API. Only methods that are open
+     * to everyone need them. The other methods refuse such a caller before reading its request.
      */
     private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
         return new UnauthenticatedLimiter(
@@ -298,8 +299,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Limits unauthenticated calls to etcd's API. All its methods need it, since they read the
-     * request before the caller is authenticated.
+     * Applies the limits for unauthenticated callers to etcd's API. All its methods need them,
+     * because they read the request before the caller is authenticated.
      */
     private static UnauthenticatedLimiter limiterOfEtcdApi(AccessControl access) {
         return new UnauthenticatedLimiter(
@@ -382,12 +383,10 @@ public final class GrpcServers {
         return memory.requests().refused();
     }
 
-    /** The memory that clients' calls take. */
     public CallMemory.Stats calls() {
         return memory.stats();
     }
 
-    /** The number of open connections of clients. */
     public int connections() {
         return clientConnections.count();
     }
@@ -415,7 +414,7 @@ public final class GrpcServers {
         return root.orElseThrow();
     }
 
-    /** Starts the calls of the console. Any thread may ask for it. */
+    /** The client through which the console makes in-process calls. Any thread may call this. */
     public LocalClient localClient() {
         return localClient;
     }

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  */
 final class KeyspacePlacement {
 
-    /** How long the response to a deletion waits for group 1 to free the name. */
+    /** How long a keyspace deletion's response may wait until the name can be used again. */
     private static final long NAME_RELEASE_SECONDS_MAX = 2;
 
     private final EventLoop loop;
@@ -144,7 +144,7 @@ final class KeyspacePlacement {
                 .map(KeyspaceLocation::keyspace);
     }
 
-    /** The wire form of a keyspace of this group's state. */
+    /** The protobuf description of a keyspace that is listed in this group's state. */
     io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
@@ -156,7 +156,7 @@ final class KeyspacePlacement {
         return plain.build();
     }
 
-    /** The group that holds the keys of a keyspace of this group's state. */
+    /** The group that stores a keyspace's keys: the one in the directory, or else this group. */
     private GroupId groupOf(Keyspace keyspace) {
         return group.state()
                 .directory()
@@ -192,7 +192,7 @@ final class KeyspacePlacement {
                 call::onError);
     }
 
-    /** Signals that this node no longer serves the group, which releases delayed responses. */
+    /** Called when this node stops serving the group. Sends the delayed deletion responses. */
     void ended() {
         end.complete(null);
     }

@@ -45,7 +45,6 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-/** Creates, describes, alters and deletes keyspaces. */
 final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     private final GroupContext group;

@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Grants, renews, describes, revokes and lists leases. */
 final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     private final GroupContext group;
@@ -72,9 +71,9 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     }
 
     /**
-     * Serves a stream of lease renewals. Reads the next request only after answering the last, and
-     * serves it only once that response is sent. So a client that does not read has at most one
-     * response buffered here.
+     * Serves a stream of lease renewals, one at a time. The next request is read only after the
+     * previous one is answered, and is served only once that response has been sent. So a client
+     * that does not read has at most one response buffered here.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {

@@ -19,7 +19,7 @@ public interface LocalGroups {
     /** The members' zones, as far as this node knows them. */
     Zones zones();
 
-    /** This node's problems, each worded to follow the node's name in a sentence. */
+    /** This node's problems, such as a full disk, as phrases to print after the node's name. */
     List<String> problems();
 
     /** The consensus groups that this node holds, ascending. */
@@ -28,10 +28,9 @@ public interface LocalGroups {
     /** The driver of transactions across these groups. */
     TxnDriver txns();
 
-    /** The driver of this node's work for standby sites. */
+    /** The driver of this node's replication to and from standby sites, and of their promotion. */
     StandbyDriver standby();
 
-    /** The state of group 1. */
     KeyValueMachine firstState();
 
     /** The rings that this node holds, ascending. */

@@ -62,7 +62,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             "this cluster has keyspaces in groups of their own, which this client would leave out"
                     + " of the backup: save it with a newer kvctl";
 
-    /** How often waiting reads are checked. */
+    /** How often the reads that wait for the rate limiter are retried. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**

@@ -40,8 +40,9 @@ record MembershipSafetyChecks(
             new AvailabilityImpact(false, "is not open on any member yet");
 
     /**
-     * Proposes a change unless it would make a keyspace outside group 1 unavailable. Group 1's
-     * consensus engine checks its own quorum, and whether the change is valid.
+     * Proposes a membership change, unless it would make a keyspace outside group 1 unavailable.
+     * Group 1 is not checked here: its consensus engine checks its own quorum, and whether the
+     * change is valid.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         if (!first.engineView().leads()

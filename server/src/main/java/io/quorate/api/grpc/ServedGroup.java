@@ -35,7 +35,6 @@ public record ServedGroup(
                 .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
     }
 
-    /** The position that this member's replica has reached. */
     ReplicaPosition position() {
         return ReplicaPosition.of(engineView.round(), state);
     }

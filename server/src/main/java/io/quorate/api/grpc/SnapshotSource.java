@@ -9,14 +9,13 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Takes and reads snapshots of this node's state. Each result arrives on another thread. */
+/** Takes and reads snapshots of this node's state. The callbacks run on another thread. */
 public interface SnapshotSource {
 
     sealed interface Result {}
 
     record Taken(Manifest manifest, SnapshotContents contents) implements Result {}
 
-    /** Why there is no snapshot. */
     enum NotTaken implements Result {
         /** The member has applied no entry. */
         NO_STATE,

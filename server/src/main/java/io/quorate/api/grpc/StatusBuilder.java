@@ -69,8 +69,9 @@ record StatusBuilder(
     }
 
     /**
-     * The status for a user without the observe right. It omits the state digest, against which the
-     * user could test guesses of a value, and the problems, which name keyspaces.
+     * The status for a user without the observe right. It omits the state digest, because a user
+     * could use that hash to test guesses of a value. It also omits the list of problems, because
+     * that names keyspaces.
      */
     static StatusResponse withoutDetails(StatusResponse status) {
         StatusResponse.Builder plain = status.toBuilder().clearDigest().clearProblems();

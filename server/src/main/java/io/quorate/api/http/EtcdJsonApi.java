@@ -43,7 +43,10 @@ final class EtcdJsonApi implements HttpApi {
     /** The largest body, which fits the largest gRPC request in base64. */
     private static final int BODY_BYTES_MAX = 3 << 20;
 
-    /** The path prefix. Older clients use v3alpha or v3beta, and {@code kv/} before lease calls. */
+    /**
+     * Matches the path prefix: {@code /v3/}, or in older clients {@code /v3alpha/} or {@code
+     * /v3beta/}. Older clients also put {@code kv/} before {@code lease/}.
+     */
     private static final Pattern PREFIX = Pattern.compile("^/v3(alpha|beta)?/(kv/(?=lease/))?");
 
     private static final Map<String, MethodDescriptor<?, ? extends Message>> METHODS =

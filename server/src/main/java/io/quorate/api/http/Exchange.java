@@ -34,9 +34,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves one HTTP request: has its {@link HttpApi} translate it, makes the call through {@link
- * LocalClient}, and writes each response before it takes the next. Runs on the event loop, but
- * large messages are translated in a thread pool.
+ * Serves one HTTP request. The {@link HttpApi} translates the request into a call, {@link
+ * LocalClient} makes the call, and its responses are written one at a time. Runs on the event loop,
+ * but large messages are translated in a thread pool.
  */
 final class Exchange {
 
@@ -74,7 +74,7 @@ final class Exchange {
     private Optional<OpenCall<?>> openCall = Optional.empty();
     private Optional<Future<?>> unreadCheck = Optional.empty();
 
-    /** Whether a step or a write is under way. */
+    /** Whether a translation or a socket write is in progress. */
     private boolean isBusy;
 
     private int bodyBytes;
@@ -101,7 +101,8 @@ final class Exchange {
     }
 
     /**
-     * @param body counts in the budget of requests, until the call counts its messages
+     * @param body stays charged to the request memory budget until the call is charged for its
+     *     parsed messages
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, LocalClient client, Attributes connection) {
@@ -143,12 +144,12 @@ final class Exchange {
         write(0, () -> api.refuse(why, out), true);
     }
 
-    /** Writes the next response or the end, if it has come and the last one is written. */
+    /** Writes the call's next response or final status, unless a write is still in progress. */
     private void advance() {
         if (!isBusy && !isClosed) openCall.ifPresent(OpenCall::writeNext);
     }
 
-    /** The call of this request. Its responses count in their budget until they are written. */
+    /** This request's API call. Its responses count toward the memory budget until written. */
     private final class OpenCall<A extends Message> implements LocalCall.Caller<A> {
 
         private final HttpApi.Responder<A> responder;
@@ -289,7 +290,7 @@ final class Exchange {
     }
 
     /**
-     * @param then runs on the loop, with the step's failure
+     * @param then runs on the event loop after the step, and gets the step's exception, if any
      */
     private void run(int bytes, Step step, Consumer<Optional<Throwable>> then) {
         isBusy = true;

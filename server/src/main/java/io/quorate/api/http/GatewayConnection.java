@@ -41,7 +41,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final long IDLE_SECONDS = 60;
 
-    /** How long a stopping node waits for a request that may be on its way, to refuse it. */
+    /** How long a stopping node keeps an idle connection, so a late request gets an error. */
     private static final long STOPPING_IDLE_SECONDS = 1;
 
     private static final int PIECE_BYTES = 1 << 10;

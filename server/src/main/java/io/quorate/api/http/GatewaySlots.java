@@ -3,12 +3,12 @@ package io.quorate.api.http;
 import io.netty.channel.Channel;
 
 /**
- * Limits the connections of the HTTP routes, and their streams over HTTP/2, by the heap. A watch
- * keeps its connection for days. Runs on the event loop.
+ * Limits the number of HTTP API connections and their HTTP/2 streams, in proportion to the heap
+ * size. Each takes one slot, which a watch may hold for days. Runs on the event loop.
  */
 final class GatewaySlots {
 
-    /** The heap of the largest kind of connection: HTTP/2 with a tunnel for gRPC. */
+    /** The heap per slot: that of the costliest connection, HTTP/2 that also carries gRPC. */
     private static final int SLOT_BYTES = 24 << 10;
 
     /** The slots may use the heap size divided by this. */

@@ -20,8 +20,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 
 /**
- * Passes the frames of one gRPC call between a client's stream and a {@link GrpcTunnel}. Each side
- * may send more once the other has taken its last bytes. Runs on the event loop.
+ * Relays the frames of one gRPC call between a client's stream and a {@link GrpcTunnel}. For
+ * backpressure, a side may send more only once its previous bytes were written to the other side.
+ * Runs on the event loop.
  */
 final class GrpcRelay extends ChannelInboundHandlerAdapter {
 
@@ -29,7 +30,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
     private final Channel server;
     private final Http2FrameStream stream;
 
-    /** The write of the server's last frame, once that has come. */
+    /** Completes when the server's trailers are written to the client; empty until they arrive. */
     private Optional<ChannelFuture> trailers = Optional.empty();
 
     /**
@@ -59,7 +60,6 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         ReferenceCountUtil.release(frame);
     }
 
-    /** Takes a frame from the server. */
     void received(Http2StreamFrame frame) {
         switch (frame) {
             case Http2HeadersFrame headers -> {

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Carries the gRPC calls of a {@link MixedConnection} to the gRPC server. It is an HTTP/2 client in
- * the connection's pipeline, which the server takes for the other end of the socket. Runs on the
- * event loop.
+ * Carries the gRPC calls of a {@link MixedConnection} to the gRPC server. The tunnel is an
+ * in-memory HTTP/2 client in the connection's Netty pipeline. To the gRPC server, it looks like the
+ * remote client. Runs on the event loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
@@ -45,7 +45,6 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         onGoAway = action;
     }
 
-    /** Opens the HTTP/2 connection to the gRPC server. */
     void connect() {
         client.config().setAllocator(server.alloc());
         var codec = Http2FrameCodecBuilder.forClient().gracefulShutdownTimeoutMillis(0).build();
@@ -64,7 +63,8 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Opens a stream for a gRPC call on a client's stream, and returns the handler of the latter.
+     * Opens a stream in the tunnel for one gRPC call. Returns the handler to install on the
+     * client's stream.
      */
     GrpcRelay relay(Channel ofClient) {
         Http2FrameStream stream = frames.newStream();
@@ -91,7 +91,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         streams.values().removeIf(GrpcRelay::isClosed);
     }
 
-    /** Defers the server's close, because its last response may still be in translation. */
+    /** Defers a close by the gRPC server, whose last response may not have been relayed yet. */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         context.channel().closeFuture().addListener(_ -> promise.trySuccess());

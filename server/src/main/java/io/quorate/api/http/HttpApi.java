@@ -12,18 +12,17 @@ import io.quorate.wire.AuthorizationHeader;
 import java.io.IOException;
 import java.util.Optional;
 
-/** An API over HTTP, as a translation to a call and back. It may run on any thread. */
+/** Translates HTTP requests into gRPC calls, and their results back. May run on any thread. */
 interface HttpApi {
 
-    /** The call that one HTTP request makes. */
     record Call<Q, A extends Message>(LocalClient.Request<Q, A> request, Responder<A> responder) {}
 
     /** Writes what a call returns. A failure ends the HTTP response. */
     interface Responder<A> {
 
         /**
-         * The largest response that is translated whole, which takes three times its size in
-         * memory. A larger one must be written in parts.
+         * The largest response that is translated in one piece. Translating takes three times the
+         * response's size in memory, so a larger one must be written in parts.
          */
         int WHOLE_BYTES_MAX = 16 << 20;
 
@@ -32,18 +31,18 @@ interface HttpApi {
 
         void fail(Status status, ResponseWriter out) throws IOException;
 
-        /** Whether it can write a response of any size, part by part. */
+        /** Whether this responder can write a response of any size, in parts. */
         default boolean writesParts() {
             return false;
         }
 
-        /** Whether the last response has further parts, so that it must be passed in again. */
+        /** Whether the last response is only partly written, and must be passed in again. */
         default boolean hasMoreParts() {
             return false;
         }
     }
 
-    /** A header of the request that its call may carry too. */
+    /** An HTTP header's value, for gRPC metadata. Throws unless it is short, printable ASCII. */
     static Optional<String> header(HttpRequest request, String name) {
         String value = request.headers().get(name);
         if (value == null) return Optional.empty();
@@ -52,7 +51,7 @@ interface HttpApi {
         return Optional.of(value);
     }
 
-    /** The headers of a call, with the credential of the request. */
+    /** New gRPC metadata with the HTTP request's authorization header, if it has one. */
     static Metadata withCredential(HttpRequest request) {
         var headers = new Metadata();
         header(request, "authorization")

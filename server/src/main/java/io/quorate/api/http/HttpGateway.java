@@ -123,8 +123,8 @@ public final class HttpGateway {
     }
 
     /**
-     * Keeps the gRPC server away from a connection until its protocol is known. So a connection of
-     * HTTP/1.1 takes none of the memory that gRPC needs for one.
+     * Installs the gRPC server's handlers only once a connection is known to speak HTTP/2. So an
+     * HTTP/1.1 connection does not pay for the memory of a gRPC connection.
      */
     private final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
 

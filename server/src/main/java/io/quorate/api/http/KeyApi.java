@@ -120,7 +120,6 @@ final class KeyApi implements HttpApi {
         return call;
     }
 
-    /** Builds the call for one HTTP request. */
     private record Translation(HttpRequest request, Parameters query, String keyspace) {
 
         Call<?, ?> get(ByteString key) {

@@ -24,7 +24,6 @@ import io.quorate.wire.TokenText;
 import java.io.IOException;
 import java.util.Base64;
 
-/** Writes the responses of Quorate's HTTP API. */
 final class KeyResponses {
 
     static final String SESSION = "Quorate-Session";
@@ -87,9 +86,10 @@ final class KeyResponses {
     }
 
     /**
-     * The HTTP status for an error, from the table of API errors. If the error is not in the table,
-     * or has another gRPC code than the table says, its gRPC code decides. The exception is a
-     * ring's TOO_LARGE, which uses the table despite its different code.
+     * The HTTP status for an error. It is 504 unless the request surely had no effect. Otherwise it
+     * comes from the error's row in {@link ApiError}, or from the gRPC code if no row has this
+     * reason and code. TOO_LARGE always uses its row, although quorum keyspaces send it with
+     * another code.
      */
     private static int httpStatus(Status status, ErrorDetail detail) {
         if (detail.getOutcome() != OperationOutcome.NOT_DONE) return 504;

@@ -53,8 +53,8 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                                     .maxConcurrentStreams(STREAMS_MAX)
                                     .maxHeaderListSize(HEADER_BYTES_MAX))
                     .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX)
-                    // No limit on stream resets, because a proxy passes on those of all its
-                    // clients.
+                    // Turn off Netty's rate limit on RST_STREAM frames, because a proxy sends the
+                    // resets of all its clients on one connection.
                     .decoderEnforceMaxRstFramesPerWindow(0, 0)
                     .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();

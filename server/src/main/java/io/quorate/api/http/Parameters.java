@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The path and query of a request, decoded as one character per byte. Methods throw {@link
- * HttpRefusal}.
+ * The path and query of a request, decoded as ISO-8859-1, so that each byte becomes one character.
+ * Methods throw {@link HttpRefusal} for invalid input.
  */
 final class Parameters {
 

@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class RangeWriter {
 
-    /** The least size of a part, except for the last. */
+    /** The minimum size of each part of a large response, except for the last part. */
     private static final int PART_BYTES = 256 << 10;
 
     private int written;

@@ -3,9 +3,9 @@ package io.quorate.api.http;
 import io.quorate.call.memory.RequestBudget;
 
 /**
- * Counts the bytes of request bodies still arriving, on all connections. No credential is checked
- * until a body is complete, so together they may take only half of the request budget. Used on the
- * event loop.
+ * Counts the bytes of HTTP request bodies that are still arriving, on all connections. Together
+ * they may take only half of the request budget, because no credential is checked until a body is
+ * complete. Used on the event loop.
  */
 final class Uploads {
 
@@ -22,7 +22,7 @@ final class Uploads {
         return budget.acquire(more) && bytes <= budget.bytesMax() / 2;
     }
 
-    /** Marks a body as complete. It stays in the request budget until its exchange ends. */
+    /** Stops counting a body that has fully arrived. The request budget still counts it. */
     void complete(long ofBody) {
         bytes -= ofBody;
     }

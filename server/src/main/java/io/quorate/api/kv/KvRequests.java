@@ -49,10 +49,8 @@ import java.util.function.Predicate;
  */
 final class KvRequests {
 
-    /** A read of one key. */
     record Get(GetRequest request, Bytes key, ReadLevel level, ReadGuard guard) {
 
-        /** The name of the keyspace to read. */
         String keyspace() {
             return request.getContext().getKeyspace();
         }

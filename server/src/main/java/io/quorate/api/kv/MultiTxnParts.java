@@ -26,12 +26,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The parts of one transaction across keyspaces, each of which addresses one keyspace. Merges the
- * parts of each group to build the command, and splits the outcome back into parts.
+ * The parts of one multi-keyspace transaction, one part per keyspace. To build the command, this
+ * merges the parts that belong to the same group. It later splits the outcome back into one result
+ * per part.
  */
 final class MultiTxnParts {
 
-    /** Where a keyspace lives. */
     record Place(GroupId group, int keyspace) {}
 
     /**

@@ -119,8 +119,8 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id. A deleted keyspace that had its own group is skipped: it
-     * reappears in group 1's state while group 1 replays its log after a restart.
+     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group, even
+     * while it briefly reappears in group 1's state, as group 1 replays its log after a restart.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

@@ -19,7 +19,6 @@ import java.util.Optional;
  */
 public final class PipelineFailures {
 
-    /** How many operations a batch may hold. */
     static final int BATCH_OPERATIONS_MAX = 1_024;
 
     private PipelineFailures() {}

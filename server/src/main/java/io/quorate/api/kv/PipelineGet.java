@@ -31,9 +31,10 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     /**
-     * Whether the get can wait for memory. A read at a past revision cannot, because it runs on the
-     * pool, which does not know the remaining budget. A read with bounded staleness cannot, because
-     * its staleness is measured when the replica serves it.
+     * Whether the get can delay reading its key until there is memory for the response. A read at a
+     * past revision cannot, because it runs in a thread pool that does not know the remaining
+     * budget. Nor can a bounded-staleness read, because its staleness is measured when the replica
+     * serves it.
      */
     boolean mayBeHeld() {
         return request.level() instanceof ReadLevel.Current

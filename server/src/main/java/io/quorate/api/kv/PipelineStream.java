@@ -34,20 +34,20 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
-     * The lower limit on pending bytes once half the request budget is used, so that pipelines slow
-     * down before other calls fail.
+     * The reduced limit on pending bytes that applies once half the request budget is used. It
+     * slows pipelines down before other calls start to fail.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
-    /** Gets wait while the client has not read this many bytes of results. */
+    /** Gets pause while the results that the client has not read yet add up to this many bytes. */
     private static final int RESULT_BYTES_MAX = 4 << 20;
 
     /** How many operations with large results may be in flight at once. */
     private static final int LARGE_MAX = 16;
 
     /**
-     * How many bytes of transactions one event loop task validates, which is about 4,000 of their
-     * puts or deletes. The rest of a batch waits until the event loop has served its sockets.
+     * How many bytes of transactions one event loop task validates: about 4,000 puts or deletes.
+     * The rest of a batch waits until the event loop has served its sockets.
      */
     static final int TXN_BYTES_PER_TASK = 32 << 10;
 
@@ -71,9 +71,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The gets that have begun and can wait for memory. They read in the order sent, because
-     * results leave in that order: a later result must not take the memory that an earlier one
-     * needs.
+     * The started gets that can delay their read until there is memory for the result. They read in
+     * the order sent, because results are sent in that order. Otherwise a later result could take
+     * the memory that an earlier one needs.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -102,7 +102,6 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         this.call = call;
     }
 
-    /** Begins to read the stream. */
     void begin() {
         meter.onOverload(() -> endWith(group.failures().of(MemoryLimiter.TOO_MANY_REQUESTS)));
         call.disableAutoRequest();
@@ -285,7 +284,6 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return !isResuming && !held.isEmpty() && held.peek().isServed() && hasCapacity();
     }
 
-    /** Called when a step has its result. */
     void done(PipelineStep step) {
         if (isClosed) {
             if (step instanceof PipelineWrite)

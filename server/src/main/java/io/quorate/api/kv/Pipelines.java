@@ -64,7 +64,10 @@ public final class Pipelines {
         List.copyOf(streams).forEach(stream -> stream.endWith(why));
     }
 
-    /** Runs a task after the event loop has read its sockets. A timer's task runs only then. */
+    /**
+     * Runs a task after the event loop has next read its sockets. It uses a very short timer,
+     * because Netty runs a scheduled task only after that read.
+     */
     void afterSockets(Runnable task) {
         if (loop instanceof EventLoop timers) {
             var _ = timers.schedule(task, 1, TimeUnit.MICROSECONDS);

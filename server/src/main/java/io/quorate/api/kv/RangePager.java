@@ -32,10 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves one range read, page by page, as fast as the client takes the pages. Whenever the call can
- * take more, a task on the pool reads and sends. At most one such task runs at a time, and no
- * thread waits for the client. If the client reads nothing for long, the pager closes its view of
- * the store, and takes another view when the client goes on.
+ * Serves one range read, page by page, as fast as the client reads the pages. Whenever the client
+ * is ready, a task in the thread pool reads and sends more. At most one such task runs at a time,
+ * and no thread waits for the client. If the client stalls for long, the pager closes its view
+ * (snapshot) of the store, and opens a new one when the client resumes.
  */
 final class RangePager {
 
@@ -61,16 +61,16 @@ final class RangePager {
     private final Selection selection;
     private final Bytes end;
 
-    /** How many tasks were requested since the running one began; 0 if none runs. */
+    /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
     private final AtomicInteger scheduled = new AtomicInteger();
 
-    /** The idle timer. Cancel it early: while pending, it keeps the whole call on the heap. */
+    /** Fires if the client stalls. Cancel it when unneeded: it keeps the call on the heap. */
     private CompletableFuture<Void> idleTimer = CompletableFuture.completedFuture(null);
 
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
-    /** Where the next cursor begins: the next key, or the start of a sorted range. */
+    /** Where a new cursor starts: the first unsent key, or the range's start if it is sorted. */
     private Bytes next;
 
     private long left;
@@ -186,8 +186,8 @@ final class RangePager {
     }
 
     /**
-     * Frees memory while the caller is not reading: closes the cursor, and after a long wait the
-     * view. A sorted range keeps its cursor as long as the view.
+     * Frees memory while the client is not reading. Closes the cursor at once, and the view of the
+     * store after a long wait. A sorted range keeps its cursor until the view is closed.
      */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;

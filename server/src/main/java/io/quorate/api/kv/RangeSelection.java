@@ -14,7 +14,6 @@ import io.quorate.v1.RangeSort;
 
 import java.util.function.BooleanSupplier;
 
-/** Translates a request's filter and order of keys. */
 final class RangeSelection {
 
     private RangeSelection() {}

@@ -32,7 +32,6 @@ import java.util.List;
  */
 record TxnRequests(int keyspace) {
 
-    /** The command of a transaction whose keys are in a keyspace. */
     static Command.Txn command(int keyspace, Txn txn) {
         return new TxnRequests(keyspace).txn(txn, 1);
     }

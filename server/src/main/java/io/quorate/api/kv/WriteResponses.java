@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Translates the outcomes of commands to responses. */
 record WriteResponses(ResponseHeaders headers) {
 
     PutResponse put(

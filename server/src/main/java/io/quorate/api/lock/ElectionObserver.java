@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Streams the current leader of an election to one client. It reads the queue, responds, and
- * watches the leader's key until that changes, or the whole queue while there is no leader. If the
- * client stops reading, this reads the queue only once more and then waits. Runs on the event loop,
- * except for the reads of the queue.
+ * Streams the current leader of an election to one client. It reads the queue of candidates, sends
+ * the leader, and watches the leader's key for a change. While there is no leader, it watches the
+ * whole queue. If the client stops reading, the next read of the queue waits until the client is
+ * ready. Runs on the event loop, except for the reads of the queue.
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 

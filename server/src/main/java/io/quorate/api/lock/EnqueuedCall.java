@@ -23,15 +23,15 @@ final class EnqueuedCall {
     private EnqueuedCall() {}
 
     /**
-     * An observer that ends the call with each failure that it gets, after adding that the queue
-     * entry stays.
+     * Wraps a call in an observer for failures. It ends the call with the failure, and adds to the
+     * message that the client is still in the lock's queue.
      */
     static StreamObserver<?> of(StreamObserver<?> call) {
         return Observers.ofFailure(
                 why -> Responses.fail(call, toClientStatus((StatusRuntimeException) why)));
     }
 
-    /** The error for the caller. Its outcome is unknown unless the queue entry is gone. */
+    /** The error for the client. It says "outcome unknown" unless the queue entry is gone. */
     private static StatusRuntimeException toClientStatus(StatusRuntimeException why) {
         Status rpc = GrpcErrors.rpc(why);
         ErrorDetail detail = GrpcErrors.detail(rpc);

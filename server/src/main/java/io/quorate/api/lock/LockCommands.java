@@ -51,8 +51,8 @@ final class LockCommands {
     }
 
     /**
-     * The create revision of the entry that {@link #enqueue} added or found; empty if an ordinary
-     * key has its name.
+     * The create revision of the queue entry that {@link #enqueue} added or found. Empty if the
+     * entry's key is already taken by an ordinary key.
      */
     static OptionalLong enqueued(Outcome outcome) {
         if (txn(outcome).results().getLast() instanceof Outcome.Read read) {

@@ -37,10 +37,8 @@ record LockQueue(int keyspace, Bytes name) {
     private static final int PAGE_KEYS = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** The position of an entry in the queue. */
     sealed interface Rank {
 
-        /** The entry does not exist, or not any more. */
         record Gone() implements Rank {}
 
         /** The entry is first in the queue, so its client holds the lock. */
@@ -51,8 +49,8 @@ record LockQueue(int keyspace, Bytes name) {
     }
 
     /**
-     * The queue with this name, in the default keyspace until the request's keyspace is resolved.
-     * Throws a gRPC error if the name is invalid.
+     * The queue of the named lock, in the default keyspace. {@link #in} moves it once the request's
+     * keyspace is resolved. Throws a gRPC error if the name is invalid.
      */
     static LockQueue of(ByteString name) {
         if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
@@ -62,18 +60,15 @@ record LockQueue(int keyspace, Bytes name) {
         return new LockQueue(Keyspaces.DEFAULT, Requests.bytes(name));
     }
 
-    /** The queue of the same name in another keyspace. */
     LockQueue in(int other) {
         return new LockQueue(other, name);
     }
 
-    /** The key of a lease's entry in this queue. */
     Bytes key(long lease) {
         byte[] digits = Long.toHexString(lease).getBytes(StandardCharsets.US_ASCII);
         return joined(SLASH, digits);
     }
 
-    /** The range of keys that contains all entries. */
     KeySpan span() {
         return KeySpan.ofRange(keyspace, start(), end());
     }
@@ -112,7 +107,8 @@ record LockQueue(int keyspace, Bytes name) {
             if (!isDigit) return OptionalLong.empty();
             lease = lease << 4 | Character.digit(digit, 16);
         }
-        // Reject 0: a key without a lease has lease 0, and would count as an entry.
+        // Reject lease id 0, which means "no lease". Otherwise an ordinary key NAME/0 would count
+        // as a queue entry.
         return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
     }
 

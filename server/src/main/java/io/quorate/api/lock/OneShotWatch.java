@@ -34,7 +34,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         /** A matching change was made. */
         void changed();
 
-        /** Other changes were made, up to a revision. The wait goes on, and its timer restarts. */
+        /** Called when changes arrived, but none matched. The idle timer restarts. */
         default void othersChanged(long through) {}
 
         /** A compaction has removed revisions that the watch has not seen yet. */
@@ -80,7 +80,6 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         group.mailbox().post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, this));
     }
 
-    /** Ends the wait, because nobody needs it any more. */
     void cancel() {
         isOver = true;
         if (watch.isEmpty()) return;

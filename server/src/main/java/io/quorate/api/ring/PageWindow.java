@@ -5,9 +5,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Limits how many bytes of pages the range reads of one ring request at a time, so that excess
- * reads wait instead of being refused. Each page is estimated to be as large as the one before.
- * Used on the event loop.
+ * Limits the bytes of pages that one ring's range reads have requested at a time. Further reads
+ * wait instead of being refused. A page's size is not known in advance, so it is estimated from the
+ * previous page. Used on the event loop.
  */
 final class PageWindow {
 
@@ -44,8 +44,8 @@ final class PageWindow {
     }
 
     /**
-     * Starts waiting reads while there is room. A read that ends at once calls this again, which
-     * then does nothing.
+     * Starts waiting reads while there is room. It does nothing if it is called recursively, by a
+     * read that ends at once.
      */
     private void admit() {
         if (isAdmitting) return;

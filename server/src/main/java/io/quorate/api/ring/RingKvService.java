@@ -121,7 +121,7 @@ public final class RingKvService implements BindableService {
                                 .build());
     }
 
-    /** The response to a delete that has only read the key's causal context. */
+    /** The response to a delete that only asked for the causal context, to delete with it later. */
     private DeleteResponse toContext(RingReply.Found found) {
         int deleted = found.items().getFirst().values().isEmpty() ? 0 : 1;
         return DeleteResponse.newBuilder()

@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * A pipeline to a ring, which takes exactly one unordered batch. Each operation is served like a
- * call of its own. A second batch is not accepted: it would have to wait for the first, and its
- * writes could then take effect after their timeouts. Runs on the event loop.
+ * A pipeline call to a quorum keyspace. It accepts exactly one batch, whose operations are served
+ * independently, in any order. A second batch is not accepted: it would have to wait for the first,
+ * and its writes could then take effect after their timeouts. Runs on the event loop.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 
@@ -71,8 +71,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // Check isBegun first: every stream ends here, and an unused error would cost a stack
-        // trace.
+        // Check isBegun before building the error. Every stream passes here, and building an
+        // exception costs a stack trace.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
@@ -133,7 +133,6 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         if (!call.isCancelled()) call.onCompleted();
     }
 
-    /** The result of one operation. */
     private final class Result {
 
         private final Kind kind;

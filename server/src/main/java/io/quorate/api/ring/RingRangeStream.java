@@ -118,7 +118,8 @@ final class RingRangeStream {
         call.onNext(page.build());
         from = found.next().get();
         options = options.forNextPage(found.session());
-        // Yield first, or all pages would be read in one loop iteration and block other work.
+        // Read the next page in a later task. Otherwise all pages would be read in one event loop
+        // iteration, and block other work.
         responseMemory.whenAvailable(this::readNext);
     }
 

@@ -30,10 +30,10 @@ public final class RingRequests {
     private RingRequests() {}
 
     /**
-     * The route of a new keyspace.
+     * Builds the ring (replicas and quorum settings) of a new quorum keyspace.
      *
-     * @param requireNewVersion gets the name of a feature, and throws unless the cluster has
-     *     version 7
+     * @param requireNewVersion gets the name of a feature, and throws unless the cluster version is
+     *     at least 7
      */
     public static Route newRoute(
             CreateKeyspaceRequest request,

@@ -100,9 +100,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The header of a response to a delete that only returns the key's causal context. The header
-     * names no write, which tells the client that it still has to send the delete with that
-     * context.
+     * The response header for the first step of a two-step delete, which only reads the key's
+     * causal context. The header lists no write, which tells the client that it still has to send
+     * the delete with that context.
      */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =

@@ -49,17 +49,17 @@ public record AccountChanges(
         Supplier<Optional<Channel>> otherLeader) {
 
     /**
-     * The longest time that the response to an account change waits for all groups to copy the
-     * change.
+     * The longest time that the response to a change of users or roles waits until the other groups
+     * have copied the change from group 1.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final long POLL_MILLIS = 10;
 
     /**
-     * Has the leader make a change that this member wants on its own behalf.
+     * Makes an account change that this member itself needs, at group 1's leader.
      *
-     * @param remotely calls the leader, if that is another member
+     * @param remotely sends the change to the leader, if that is another member
      * @param locally runs otherwise
      */
     void atLeader(long timeoutSeconds, Consumer<AuthGrpc.AuthStub> remotely, Runnable locally) {
@@ -80,7 +80,8 @@ public record AccountChanges(
     }
 
     /**
-     * @param response the response's fields, other than its header and the lagging keyspaces
+     * @param response the response to send; this method adds the header, and the keyspaces whose
+     *     groups have not copied the change yet
      */
     void submit(
             Permit permit,
@@ -99,8 +100,9 @@ public record AccountChanges(
     }
 
     /**
-     * Refuses a change while authentication is off, unless the change turns it on. The state
-     * machine trusts a change that names no user, so an unauthorized call must never submit one.
+     * Refuses a change while authentication is off, unless the change turns it on. A command
+     * submitted then carries no user, so the state machine would apply it unchecked, even if
+     * authentication were on by that time.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;

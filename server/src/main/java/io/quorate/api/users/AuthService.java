@@ -64,7 +64,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.header = header;
     }
 
-    /** Issues a token. Catches up with group 1 first, so that only the current password works. */
+    /** Issues a token. First tries to catch up with group 1, to learn of password changes. */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();
@@ -94,7 +94,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private static boolean isMalformed(SignInRequest request) {
-        // A name is valid if a command that holds only this name is valid.
+        // To validate the user name, build a sign-out command for it, and validate that command.
         var naming = new Command.ChangeAccounts(new AccountChange.SignOut(request.getUser()));
         return Secrets.whyInvalidPassword(request.getPassword()).isPresent()
                 || Limits.whyInvalid(naming).isPresent();

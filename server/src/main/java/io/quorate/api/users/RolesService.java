@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/** Administers roles and their grants. */
 public final class RolesService extends RolesGrpc.RolesImplBase {
 
     private static final String ALL_KEYSPACES = "*";

@@ -21,7 +21,6 @@ import io.quorate.v1.UsersGrpc;
 
 import java.util.Comparator;
 
-/** Administers users. */
 public final class UsersService extends UsersGrpc.UsersImplBase {
 
     private final AccountChanges changes;

@@ -28,13 +28,13 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /**
- * Connects one watch to its client. It opens with a read, which ensures that the node has applied
- * the revision at which it begins. The watch hub then sends as much as the stream accepts. Runs on
- * the event loop.
+ * Connects one watch to its client. It first does a read, which waits until this node has reached
+ * the watch's start revision. The watch hub then sends events as fast as the client reads them.
+ * Runs on the event loop.
  */
 final class WatchStream implements WatchSink {
 
-    /** The stream accepts nothing while this many bytes wait for the client. */
+    /** The watch pauses while this many bytes of responses wait to be sent to the client. */
     private static final int WAITING_BYTES_MAX = 16 << 10;
 
     private final WatchService service;
@@ -80,8 +80,8 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * The read that opens the watch. A node that has not applied the first revision yet waits until
-     * it has, or until it learns that the revision does not exist.
+     * The read that opens the watch. If this node lags, the read waits until the node has applied
+     * the revision before the watch's start, or learns that this revision does not exist.
      */
     private ReplicaInput.Request opening(ReadLevel now, ReadCallback callback) {
         long from = request.getFromRevision();
@@ -102,9 +102,9 @@ final class WatchStream implements WatchSink {
         if (!guard.admits(state, keyspace, group.names().failureCallback(call))) return;
         keyspaceId = keyspace;
         epoch = position.epoch();
-        // The creation revision tells a client whether a keyspace is still the same one. Only group
-        // 1
-        // needs it, because any other group is deleted together with its keyspace.
+        // A keyspace's creation revision lets a client detect that it was deleted and created
+        // again. Only group 1 needs that, because any other group is deleted together with its
+        // keyspace.
         if (group.failures().group().isFirst()) {
             Optional<Keyspace> named = state.keyspaces().named(request.getContext().getKeyspace());
             keyspaceCreated = named.map(Keyspace::createdRevision).orElse(0L);

@@ -132,7 +132,6 @@ public final class AuditFile implements AutoCloseable {
         return !isFailing && !isStalled && queuedBytes <= queueBytesMax / 2;
     }
 
-    /** How many lines were lost. */
     public synchronized long lost() {
         return lost;
     }

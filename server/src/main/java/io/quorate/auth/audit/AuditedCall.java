@@ -59,7 +59,10 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The operations that wait for their results, which come in this order. */
     private final Queue<Operation> pending = new ArrayDeque<>();
 
-    /** How many operations after those in {@code pending} did not fit in the heap limit. */
+    /**
+     * How many operations wait for their results after those in {@code pending}. They did not fit
+     * in the heap limit, so they get no audit line.
+     */
     private int untracked;
 
     private RequestSubject subject = RequestSubject.NONE;

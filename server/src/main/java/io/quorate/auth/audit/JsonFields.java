@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
-/** Writes JSON fields in pure ASCII, so that no parser sees a line break inside a value. */
+/** Writes JSON fields in pure ASCII, so that no parser takes a character for a line break. */
 final class JsonFields {
 
     private static final JsonFactory FACTORY =
@@ -16,7 +16,6 @@ final class JsonFields {
 
     private JsonFields() {}
 
-    /** Writes the fields of an object. */
     interface Content {
         void writeTo(JsonGenerator json) throws IOException;
     }

@@ -62,8 +62,8 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // Keep the inode from before the open, so that the next append reopens the path if the file
-        // was rotated meanwhile.
+        // Remember the inode that the path had before it was opened. If the file was rotated during
+        // the open, the next append sees a different inode and reopens the path.
         identity = before;
         return opened;
     }

@@ -86,7 +86,7 @@ public final class CallUsage {
         }
     }
 
-    /** Releases the memory of the responses so far, which the connection has now sent. */
+    /** Called once all responses so far are sent. Stops charging their memory to the user. */
     public void drained() {
         synchronized (user) {
             user.addResponseBytes(-unreadBytes);

@@ -3,8 +3,8 @@ package io.quorate.auth.limit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token bucket with one second's burst. It may go into debt, so a request of any size passes, and
- * the next one waits longer. Not thread-safe: its owner locks.
+ * A token bucket whose burst is one second's worth. It may go into debt, so a request of any size
+ * passes, and the next one waits longer. Not thread-safe: callers must hold a lock.
  */
 final class Rate {
 

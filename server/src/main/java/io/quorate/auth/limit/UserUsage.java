@@ -19,7 +19,6 @@ final class UserUsage {
 
     private static final long MEMORY_RETRY_MILLIS = 20;
 
-    /** A limit that is reached. */
     record Excess(Refusal limit, String what, long retryAfterMs) {}
 
     private final UserLimits limits;

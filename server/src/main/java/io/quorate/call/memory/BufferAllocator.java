@@ -10,10 +10,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Allocates the buffers of a node's connections. Small ones come from the heap, which is cheaper
- * than the pool; HTTP/2 headers are copied and dropped as soon as they are written. Messages may
- * wait for their client, so beyond a small allowance they come from the pool, which the {@link
- * ResponseBudget} counts. Safe to share between threads.
+ * Allocates the buffers of a node's connections. HTTP/2 headers use the heap, which is cheaper than
+ * Netty's pool, because they are dropped as soon as they are written. A limited number of small
+ * messages use the heap too. All other messages use the pool, so that the {@link ResponseBudget}
+ * counts them while they wait for their client. Safe to share between threads.
  */
 final class BufferAllocator extends PooledByteBufAllocator {
 
@@ -24,8 +24,8 @@ final class BufferAllocator extends PooledByteBufAllocator {
     private static final int FRAME_HEADER_BYTES_MAX = 32;
 
     /**
-     * The initial buffer size for a call's HTTP/2 headers, for which Netty requests no size. Most
-     * headers take one byte.
+     * The initial buffer size for a call's HTTP/2 headers, for which Netty requests no size. After
+     * HPACK compression, most headers take one byte.
      */
     private static final int CALL_HEADERS_BYTES = 64;
 
@@ -35,8 +35,9 @@ final class BufferAllocator extends PooledByteBufAllocator {
     private static final int PAGE_BYTES = 8 << 10;
 
     /**
-     * The pools of stopped nodes, kept for reuse. Only a finalizer frees a pool's chunks, and at
-     * its memory limit Netty refuses new ones without triggering a garbage collection.
+     * The pools of stopped nodes, kept for the next node in this process. A discarded pool's memory
+     * is freed only by a finalizer. Netty may reach its memory limit before that runs, and then
+     * fails without triggering a garbage collection.
      */
     private static final Queue<BufferAllocator> IDLE = new ConcurrentLinkedQueue<>();
 

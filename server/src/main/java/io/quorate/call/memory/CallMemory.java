@@ -32,12 +32,13 @@ public record CallMemory(
         PooledByteBufAllocator buffers) {
 
     /**
-     * Requests may take the heap size divided by this. Each is in memory twice, as it arrived and
-     * as the replicated command. The log, its followers and watches hold more.
+     * The request budget is the heap size divided by this. It is a small share because each request
+     * is in memory twice, as it arrived and as the replicated command. The log, replication to
+     * followers and watches hold further copies.
      */
     private static final int HEAP_DIVISOR = 8;
 
-    /** Unauthenticated callers may have the limit on open calls divided by this. */
+    /** The limit on open unauthenticated calls is the limit on all open calls divided by this. */
     private static final int UNAUTHENTICATED_CALLS_DIVISOR = 4;
 
     /**
@@ -50,8 +51,8 @@ public record CallMemory(
     private static final int BYTES_PER_CALL = 8 << 10;
 
     /**
-     * The fraction of off-heap memory that buffers may take before responses have to wait. Twice as
-     * much may be allocated for them, because a chunk is freed only when all of it is unused.
+     * The fraction of off-heap memory that buffers may take before responses have to wait. Netty's
+     * pool may hold twice as much, because it frees a chunk only when all of it is unused.
      */
     private static final double DIRECT_FRACTION = 0.375;
 
@@ -93,12 +94,10 @@ public record CallMemory(
         return of(requestBytesMax(heapBytes), bufferBytesMax(directBytes), heapBytes);
     }
 
-    /** The limit of this process on memory outside the heap. */
     public static long directBytesMax() {
         return PlatformDependent.maxDirectMemory();
     }
 
-    /** The share of a heap that requests may take. */
     public static long requestBytesMax(long heapBytes) {
         return Math.max(BYTES_MIN, heapBytes / HEAP_DIVISOR);
     }

@@ -31,7 +31,10 @@ public final class CallMeter extends ServerStreamTracer {
                     "metered",
                     new CallMeter(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
 
-    /** A parsed request up to this size is not charged; the per-call allowance covers it. */
+    /**
+     * If parsing a request takes at most this much extra memory, it is not charged. The limit on
+     * open calls already allows for that much per call.
+     */
     private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
 
     private final CallMemory memory;
@@ -81,20 +84,20 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * Sets what ends the call if there is no memory for what it sends.
+     * Sets the handler that ends the call when its requests exceed the memory budget.
      *
-     * @param end called on the loop, after everything that arrived so far was handled
+     * @param end called on the event loop, after everything that arrived so far was handled
      */
     public void onOverload(Runnable end) {
         onOverload = end;
     }
 
-    /** Sets what ends the call if a request is no valid message. */
+    /** Sets the handler that ends the call if a request cannot be parsed. */
     void onMalformed(Consumer<Status> end) {
         onMalformed = end;
     }
 
-    /** Ends the call, because a request is no valid message. On the loop. */
+    /** Ends the call, because a request cannot be parsed. Call on the event loop. */
     void refuseMalformed(Status why) {
         hasDropped = true;
         onMalformed.accept(why);
@@ -164,12 +167,10 @@ public final class CallMeter extends ServerStreamTracer {
         return hasDropped;
     }
 
-    /** The bytes currently charged for this call. */
     long held() {
         return held.get();
     }
 
-    /** Whether this call has exceeded the request budget. */
     public boolean isOverloaded() {
         return isOverloaded;
     }
@@ -184,7 +185,7 @@ public final class CallMeter extends ServerStreamTracer {
         return () -> budget.release(retained);
     }
 
-    /** Charges a refused request again while it waits for a retry. */
+    /** Charges at least this many bytes for a failed request that is kept for a retry. */
     public void holdAtLeast(long bytes) {
         long more = bytes - held.get();
         if (more <= 0 || isClosed) return;
@@ -198,8 +199,8 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * Charges a response to this call's user until the client has read it. etcd's API needs this,
-     * because it responds only after its calls of the dispatcher have ended.
+     * Charges a response to this call's user until the client has read it. etcd's API needs this:
+     * by the time it responds, its inner calls, which would be charged otherwise, have ended.
      */
     public void holdResponse(MessageLite response) {
         if (isClosed) return;

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Limits inbound buffers under overload, by ending streams whose clients have sent ahead before
- * they use up the off-heap memory. HTTP/2 lets each stream send a flow-control window that its
- * service has not asked for, and nothing else limits the sum of these windows. Runs on the event
- * loop.
+ * Keeps unread requests from using up the off-heap memory. HTTP/2 lets a client send a whole
+ * flow-control window on each stream before the service asks for it, and nothing else limits the
+ * sum of these windows. Under overload, this class ends the streams that have such data buffered.
+ * Runs on the event loop.
  */
 @Sharable
 public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
@@ -44,7 +44,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
         this.budget = budget;
     }
 
-    /** Checks only while bytes arrive, so that an idle node can sleep. */
+    /** Checks the buffers after reads, since a frequent timer would keep waking an idle node. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.fireChannelReadComplete();
@@ -67,14 +67,15 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
                         .toList();
         if (unrequestedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
-        // Check again two event loop tasks later: in the first a pipeline refuses its requests, and
-        // in the second gRPC sends the refusal and frees buffers.
+        // Check again two event loop tasks later. In the first task the services refuse the
+        // streams, and in the second gRPC sends the refusals and frees the buffers.
         loop.execute(() -> loop.execute(() -> resetIfOverrun(ahead)));
     }
 
     /**
-     * Resets streams if the buffers are still far over budget. A reset leaves outcomes unknown, so
-     * it hits as few streams as possible, first those whose clients read nothing.
+     * Resets streams if the buffers are still far over budget. After a reset, a client cannot know
+     * which of its operations took effect. So this resets as few streams as possible, starting with
+     * those whose clients do not read their responses.
      */
     private void resetIfOverrun(List<OpenStream> ahead) {
         if (!budget.isOverrun()) return;

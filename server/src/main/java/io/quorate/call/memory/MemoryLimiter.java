@@ -24,9 +24,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Sheds load under overload. If memory is short, it refuses a request before anything handles it,
- * and drops the response of a unary call. A write whose response is dropped is still reported as
- * done, without its results. A request on a stream is charged here until the stream takes it over.
+ * Sheds load when memory is short. It refuses requests before they are handled, and drops the
+ * responses of unary calls. A write whose response is dropped is still reported as done, without
+ * its results. A streamed request is charged here only until it reaches the service, which then
+ * charges it itself.
  */
 public final class MemoryLimiter implements ServerInterceptor {
 
@@ -72,8 +73,8 @@ public final class MemoryLimiter implements ServerInterceptor {
         private boolean isClosed;
 
         /**
-         * The response of a unary call waits here for the call's end. gRPC would keep it in a
-         * buffer until then, and never free the buffer if the client cancels first.
+         * The response of a unary call, held here until the call is closed. If it were sent at
+         * once, gRPC would buffer it until then, and leak the buffer if the client cancels first.
          */
         private Optional<A> unaryResponse = Optional.empty();
 
@@ -109,7 +110,8 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
 
         /**
-         * Whether the next request of a stream may be handled. The stream then charges its memory.
+         * Whether a stream's next request may be handled. Also releases the request's memory
+         * charge, because the stream's service charges it from here on.
          */
         boolean takeNext() {
             meter.release();
@@ -143,8 +145,8 @@ public final class MemoryLimiter implements ServerInterceptor {
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            // Release only a single request's memory here. gRPC holds a stream's partly received
-            // request until all responses and the final status are sent.
+            // Release the memory here only for a call with a single request. For a stream, gRPC
+            // holds a partly received request until all responses and the final status are sent.
             if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;

@@ -12,7 +12,7 @@ import io.quorate.transport.ConnectionTracker;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A call as HTTP/2 sees it, with the buffers that gRPC does not show. On the loop. */
+/** A gRPC call's HTTP/2 stream, whose buffered bytes gRPC hides. Used on the event loop. */
 record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Http2Stream stream) {
 
     static List<OpenStream> allOf(ConnectionTracker connections) {

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Limits the memory of requests under overload. It counts the bytes of all requests that have
- * arrived, whole or in part, and have no response yet. Beyond the maximum, further requests are
- * refused. So the sum may exceed it by one message. Safe to share between threads.
+ * arrived, whole or in part, and have no response yet. A request is refused only once the total is
+ * over the limit, so the total may exceed the limit by one message. Safe to share between threads.
  */
 public final class RequestBudget {
 
@@ -33,8 +33,8 @@ public final class RequestBudget {
     }
 
     /**
-     * Charges a parsed request's memory, all or nothing. It may exceed the budget by half, so that
-     * the largest valid batch fits when nothing else is held.
+     * Charges a parsed request's memory, all or nothing. The total may reach 1.5 times the budget,
+     * so that the largest valid batch fits when nothing else is charged.
      */
     boolean tryAcquireWhole(long bytes) {
         long before = held.getAndAdd(bytes);

@@ -18,13 +18,16 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * Parses a request only if there is memory for the result. Very many small fields take up to a
- * hundred times their bytes on the wire, and a compressed request takes more too. The call's {@link
- * CallMeter} counts that, or refuses the call.
+ * Parses a request only if there is memory for the result. A request with very many small fields
+ * takes up to a hundred times its wire size once parsed, and a compressed request grows too. The
+ * call's {@link CallMeter} charges that extra memory, or refuses the call.
  */
 public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
 
-    /** A single request up to this size is not scanned; the per-call allowance covers it. */
+    /**
+     * If a call has a single request of at most this size, it is parsed without first estimating
+     * its memory. The limit on open calls already allows for that much per call.
+     */
     private static final int UNSCANNED_BYTES_MAX = 64;
 
     /** How many unknown fields are kept for forwarding, since a newer leader may know them. */
@@ -40,7 +43,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     private final Message prototype;
     private final int unknownFieldsMax;
 
-    /** Whether the call has only one request. Even tiny requests of a stream add up. */
+    /** Whether the call has only one request. A stream's requests are charged even if tiny. */
     private final boolean isSingle;
 
     private RequestMarshaller(MethodDescriptor<Q, ?> method) {
@@ -112,7 +115,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
         return plain.getMessagePrototype();
     }
 
-    /** Returns an empty request if the call was refused, which {@link MemoryLimiter} drops. */
+    /** Parses a request. If memory is short, refuses the call and returns an empty request. */
     private Q parse(byte[] wire, int size, long inflatedBytes) throws IOException {
         FieldCount count = FieldCount.of(prototype.getDescriptorForType(), wire, size);
         long bytes = inflatedBytes + count.objects() * OBJECT_BYTES;

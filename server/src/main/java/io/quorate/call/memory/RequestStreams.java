@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the open client streams, so that their buffered requests can be dropped. What a client
- * sends ahead stays in gRPC's buffers, and only reading it frees them. Runs on the event loop.
+ * Tracks the open client streams, so that their buffered requests can be dropped. Requests that the
+ * service has not asked for yet stay in gRPC's buffers, and only reading them frees that memory.
+ * Runs on the event loop.
  */
 public final class RequestStreams implements ServerInterceptor {
 
@@ -46,8 +47,9 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * Refuses the rest of a stream, and drops what was sent ahead. The service first answers what
-     * it has begun, so the client learns every outcome. Other calls are left alone.
+     * Refuses a stream's remaining requests, and drops those that are buffered. The service first
+     * answers the requests that it has begun, so the client learns every outcome. Does nothing for
+     * a call with a single request.
      */
     void refuseRest(OpenStream stream) {
         StreamListener<?> requests = open.get(stream);
@@ -55,7 +57,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * The bytes received of a refused stream's next request. gRPC keeps it until it is complete.
+     * How many bytes of its next request a refused stream has received. gRPC keeps a partial
+     * request in memory until the rest arrives.
      */
     long refusedBytes(OpenStream stream) {
         StreamListener<?> requests = open.get(stream);

@@ -9,24 +9,24 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the memory of responses that clients have not read yet, and so applies backpressure. It
- * adds up what is sent, and measures the connections' buffers only when the sum reaches the
- * maximum. A caller that finds the budget used up waits in a queue, or refuses its call. Safe to
- * share between threads.
+ * keeps a running total of the bytes sent. Only when that reaches the limit does it measure how
+ * much the connections still buffer. A caller that finds the budget used up waits in a queue, or
+ * refuses its call. Safe to share between threads.
  */
 public final class ResponseBudget {
 
     /** A response up to this size is sent even when the budget is used up. */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
-    /** The expected size of a waiting response: a page, or a large value. */
+    /** The response size assumed for each waiting task: a page of a range, or a large value. */
     private static final int EXPECTED_RESPONSE_BYTES = 1 << 20;
 
     /** The least time between two checks of the buffers. */
     private static final long CHECK_NANOS_MIN = 500_000;
 
     /**
-     * Buffers above this multiple of the budget are under pressure. Responses, and the requests
-     * that services have asked for, stay below it.
+     * Buffers count as under pressure above this multiple of the budget. Only requests that no
+     * service has asked for yet can fill them that far.
      */
     private static final double PRESSURE_FACTOR = 1.25;
 
@@ -54,7 +54,7 @@ public final class ResponseBudget {
         this.checkedNanos = clock.getAsLong() - CHECK_NANOS_MIN;
     }
 
-    /** Sets the timer that runs a tick after a short delay. Ticks run only while tasks wait. */
+    /** Sets the executor that runs {@link #tick} after a short delay, while tasks are waiting. */
     public void setTimer(Executor timer) {
         synchronized (waiting) {
             tickTimer = timer;
@@ -76,7 +76,7 @@ public final class ResponseBudget {
         return pending.get() + inBuffers.getAsLong();
     }
 
-    /** Whether the buffers hold well over the budget, as when requests fill them too. */
+    /** Whether the connections' buffers are well over budget, as when unread requests pile up. */
     boolean isUnderPressure() {
         return inBuffers.getAsLong() > PRESSURE_FACTOR * bytesMax;
     }

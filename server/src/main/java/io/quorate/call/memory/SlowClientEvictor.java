@@ -61,8 +61,8 @@ public final class SlowClientEvictor {
     }
 
     /**
-     * Notices window updates, which show that a client is reading. The window's size alone does
-     * not: new credit is used at once, and the window is 0 again.
+     * Listens for WINDOW_UPDATE frames, which show that a client is reading. Sampling the window's
+     * size is not enough: waiting responses use up new credit at once, so the window stays at 0.
      */
     private final class WindowUpdateListener extends Http2FrameListenerDecorator {
 

@@ -9,8 +9,9 @@ import io.grpc.ServerInterceptor;
 import java.util.function.BiPredicate;
 
 /**
- * Moves unauthenticated calls to separate limits, so that they cannot crowd out users. It covers
- * requests that are read before authorization, and must precede {@link MemoryLimiter}.
+ * Puts unauthenticated calls under separate limits, so that they cannot crowd out signed-in users.
+ * This matters for calls whose request is read before they are authorized. It must run before
+ * {@link MemoryLimiter}.
  */
 public final class UnauthenticatedLimiter implements ServerInterceptor {
 

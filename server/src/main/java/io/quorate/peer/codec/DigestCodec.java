@@ -16,7 +16,6 @@ import io.quorate.transport.Payloads;
 
 import java.util.Optional;
 
-/** Encodes and decodes the members' digest and health reports. */
 public final class DigestCodec {
 
     public static final MessageKind<DigestMessage> DIGEST =

@@ -20,7 +20,6 @@ import io.quorate.replica.snapshot.SnapshotMessage;
 import io.quorate.replica.snapshot.SnapshotMessage.Outcome;
 import io.quorate.transport.Payloads;
 
-/** Encodes and decodes the messages of snapshot transfers. */
 public final class SnapshotCodec {
 
     public static final MessageKind<SnapshotMessage> KIND =
@@ -31,8 +30,9 @@ public final class SnapshotCodec {
                     wire -> decode(wire.getSnapshot()));
 
     /**
-     * The all-zero id for a snapshot that is not taken yet. A Preparing message is sent as a Busy
-     * message with this id, because older releases reject new kinds of messages.
+     * The all-zero id, which stands for a snapshot that is not taken yet. On the wire, a Preparing
+     * message is encoded as a Busy message with this id, because older releases would reject a new
+     * kind of message.
      */
     private static final Bytes UNNAMED = Bytes.wrap(new byte[ContentHash.BYTES]);
 

@@ -16,7 +16,6 @@ import io.quorate.transport.Payloads;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The wire forms of the messages between sites. */
 final class StandbyKinds {
 
     static final MessageKind<StandbyMessage> MESSAGE =
