@@ -68,8 +68,8 @@ final class OneNodeTest {
 
     @Test
     void aKeyThatDoesNotExistIsExitCode1() {
-        String why = "kvctl get: not found: there is no key 'nobody' at revision %d.\n";
-        assertEquals(new KvctlResult(1, "", why.formatted(firstRevision)), kvctl("get", "nobody"));
+        String why = "kvctl get: not found: there is no key 'nobody' at revision " + firstRevision;
+        assertEquals(new KvctlResult(1, "", why + ".\n"), kvctl("get", "nobody"));
         assertEquals(1, kvctl("delete", "nobody").code());
         assertTrue(kvctl("-o", "json", "get", "nobody").out().startsWith("{\"found\":false,"));
     }
