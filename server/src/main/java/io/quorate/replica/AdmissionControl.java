@@ -64,9 +64,9 @@ final class AdmissionControl {
     }
 
     /**
-     * Why the leader must refuse a write; empty if it need not. A leader that lost contact with a
-     * standby site for the standby timeout is fenced (refuses writes). It still accepts a change to
-     * the site settings, which may turn that timeout off.
+     * Why the leader must refuse a write; empty if it need not. A leader that has lost contact with
+     * a standby site for too long refuses writes. It still accepts a change to the site settings,
+     * so that the operator can turn that timeout off.
      */
     Optional<Failure> whyNot(ReplicaInput.Write write) {
         return CommandCodec.setsSites(write.command()) ? whyNotLead() : whyNotWrite();
@@ -95,8 +95,9 @@ final class AdmissionControl {
     }
 
     /**
-     * Why this node cannot propose writes; empty if it can. A full or overloaded follower also
-     * returns empty, so that the engine refuses the write and names the leader.
+     * Why this node cannot propose writes; empty if it can. Also empty on a follower that is
+     * overloaded or has a full disk, so that the consensus engine redirects the client to the
+     * leader.
      */
     Optional<Failure> whyNotPropose() {
         if (stopping) return Optional.of(new Failure.ShuttingDown());
@@ -108,8 +109,8 @@ final class AdmissionControl {
     }
 
     /**
-     * Starts a membership change, or refuses it. Diverged replicas do not block a change, because
-     * only the operator can tell which member to remove.
+     * Starts a membership change, or refuses it. A change is allowed even if the replicas have
+     * diverged, because the operator may need to remove the member with the wrong data.
      */
     void admit(ReplicaInput.Change request, Consumer<TargetMembership> start) {
         Optional<Failure> error = whyNotLead().or(this::whyNotPropose);
@@ -129,7 +130,7 @@ final class AdmissionControl {
         }
     }
 
-    /** Whether the change is a site switchover that members of older releases could not decode. */
+    /** Whether the change switches the primary site before all members support site switchovers. */
     private boolean takesVotesTooEarly(TargetMembership target) {
         return target.switchovers() > engineView.members().switchovers()
                 && state.isOfFirstGroup()
@@ -150,8 +151,8 @@ final class AdmissionControl {
     }
 
     /**
-     * Refuses a request that needs the leader. A follower names the leader in place of the given
-     * reason, because its view of the membership may be stale.
+     * Refuses a request that needs the leader. A follower redirects the client to the leader
+     * instead of giving {@code why}, because a follower's view of the membership may be stale.
      */
     private void refuseOrRedirect(ReplicaInput.Request request, Failure why) {
         request.refuse(engineView.leads() ? why : new Failure.NotLeader(engineView.leader()));

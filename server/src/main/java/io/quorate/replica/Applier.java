@@ -24,7 +24,7 @@ final class Applier {
     /** The most batches applied per event loop turn. A full one may take tens of milliseconds. */
     private static final int BATCHES_PER_TURN_MAX = 8;
 
-    /** The most apply work per turn: one full batch, about 30,000 small rows or tens of ms. */
+    /** The most apply work per event loop turn: one full batch, about 30,000 small rows. */
     private static final long WORK_PER_TURN_MAX = Limits.APPLY_WORK_BYTES_MAX;
 
     /** The delay before a batch is retried on a stalled store. */
@@ -134,8 +134,8 @@ final class Applier {
     }
 
     /**
-     * Whether an entry belongs to a cross-group transaction, and so may change locks. While reads
-     * wait for locks, such an entry ends its batch.
+     * Whether an entry belongs to a cross-group transaction, and so may release locks. If reads
+     * wait for locks, the apply batch ends after such an entry, so that they can be retried.
      */
     static boolean isAcrossGroups(Entry entry) {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.isAcrossGroups(entry.payload());

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
  * Delays applying committed entries while nobody needs the state, to form larger batches. With many
  * groups, each commits few entries at a time, and small batches double the store's cost per entry.
  *
- * <p>The delay lasts only a short time after each batch, so a quiet group applies at once.
+ * <p>Only entries that commit shortly after the previous batch are delayed, so a quiet group
+ * applies at once.
  */
 final class ApplyDelay {
 
@@ -44,8 +45,9 @@ final class ApplyDelay {
     }
 
     /**
-     * Counts newly committed entries. A digest comparison, a cross-group transaction or an entry
-     * that is no command ends the delay, because other members wait for its result.
+     * Counts newly committed entries toward the delay's byte limit. Digest comparisons, cross-group
+     * transactions and non-command entries end the delay at once, because other members wait for
+     * their results.
      */
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {

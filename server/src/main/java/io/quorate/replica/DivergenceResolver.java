@@ -51,10 +51,9 @@ final class DivergenceResolver implements Timed {
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index at which the operator chose to keep this leader's state. The log entry that
-     * records the choice may need the ack of a member that is itself waiting for this node's
-     * snapshot. So this node may send snapshots until the commit index advances. After that, only a
-     * choice in the log counts.
+     * The commit index when the operator chose this leader's state as the one to keep. Until the
+     * commit index advances, this node may send snapshots although the choice is not committed.
+     * Committing it may need the ack of a member that first needs this node's snapshot.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 
@@ -87,9 +86,11 @@ final class DivergenceResolver implements Timed {
 
     /**
      * Whether this node must not send its snapshot to a member, because the replicas have diverged
-     * and the operator has not chosen this node's state. A diverged group cannot raise its cluster
-     * version. If that version is too old to record such a choice, the leader still sends snapshots
-     * to new members that the operator adds.
+     * and the operator has not chosen to keep this node's state.
+     *
+     * <p>Old cluster versions cannot record that choice, and a diverged group cannot upgrade. In
+     * that case only the leader sends snapshots, and only to non-voters, such as newly added
+     * members.
      */
     boolean withholdsStateFrom(NodeId member) {
         if (!isDiverged() || namedAtCommit.equals(OptionalLong.of(engineView.commitIndex())))
@@ -98,7 +99,7 @@ final class DivergenceResolver implements Timed {
         return !engineView.leads() || engineView.members().voters().contains(member);
     }
 
-    /** Whether a leadership transfer request chooses the state that resolves a divergence. */
+    /** Whether a leadership transfer is the operator's choice of which diverged state to keep. */
     boolean isChoice(ReplicaInput.Transfer transfer) {
         if (!isDiverged() || !canRecordChoice()) return false;
         return transfer.to().filter(to -> engineView.members().voters().contains(to)).isPresent();

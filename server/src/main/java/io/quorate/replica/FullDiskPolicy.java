@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which commands a leader with a full disk still accepts in one turn: those that free
- * space, and their prerequisites. They use the node's reserved space. A delete first copies its
- * values into the history, so deletes are refused early enough to leave space for a compaction.
+ * Decides which commands a leader with a full disk still accepts: those that free space, and their
+ * prerequisites. They run in the node's reserved disk space. A delete first needs space, to copy
+ * the old values into the MVCC history. So deletes are refused while there is still room for a
+ * compaction. An instance lasts one event loop turn.
  */
 final class FullDiskPolicy {
 
@@ -88,7 +89,7 @@ final class FullDiskPolicy {
                 : Optional.empty();
     }
 
-    /** Whether a command only keeps a client or lease alive, and so adds no history. */
+    /** Whether a command writes one row and adds no history, as a lease keep-alive does. */
     boolean isRenewal(Bytes command) {
         return need(CommandCodec.decode(command)) == Need.ROW;
     }
@@ -102,8 +103,9 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
-            // These commands expire leases, whose keys are copied into the history. They also purge
-            // deleted keyspaces, which frees space and adds no history.
+            // These commands expire leases, which needs space for the history of the deleted keys.
+            // They also purge deleted keyspaces, which frees space, so they count as needing none
+            // while a purge is pending.
             case Command.Clock _, Command.ExpireLeases _ ->
                     state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
             case Command.RegisterClient _,
@@ -112,10 +114,11 @@ final class FullDiskPolicy {
                     Command.KeepAliveLease _,
                     Command.LeaseTimeToLive _ ->
                     Need.ROW;
-            // Permission updates always pass, because later commands must be authorized by them.
+            // Treat permission updates as needing no space: later commands are authorized by them.
             case Command.SetRights _ -> Need.NOTHING;
             case Command.ChangeAccounts _ -> Need.ROW;
-            // A prepared transaction must finish, or its locks would block deletes too.
+            // Let a prepared transaction finish, or its locks would block the deletes that free
+            // space.
             case Command.Decide decide ->
                     decide.decision() instanceof Decision.Commit ? Need.HISTORY : Need.NOTHING;
             case Command.Finish _ -> Need.HISTORY;

@@ -100,9 +100,9 @@ final class HealthReports implements Timed {
     }
 
     /**
-     * Whether an operator may transfer leadership to a member. If no healthy voter is connected,
-     * one member with a full disk may take over from another, because it may still have space to
-     * compact.
+     * Whether an operator may transfer leadership to a member. Normally the member must be healthy.
+     * But if no healthy voter is connected, a leader with a full disk may hand over to another
+     * member with a full disk, which may still have room to compact.
      */
     boolean mayTakeOver(NodeId member) {
         boolean bothAreFull = own == ReplicaHealth.DISK_FULL && of(member) == own;

@@ -12,13 +12,12 @@ import java.util.ArrayDeque;
 
 /**
  * Log compaction: decides when to flush the state machine, and how much of the journal (write-ahead
- * log) to trim. An entry can be trimmed once it is durably applied here, and either no member needs
- * it or it is older than the tail kept for lagging members. For a snapshot receiver, the entries
- * after the snapshot are kept until it has caught up, but only up to the snapshot's size, beyond
- * which a new snapshot is cheaper. A full disk keeps nothing extra.
+ * log) to trim. An entry is trimmed once it is durably applied here and no member needs it.
  *
- * <p>All these sizes include what other groups write, so they bound the node's whole journal and
- * its replay at a restart.
+ * <p>For lagging members, only a tail of limited size is kept. For a member that gets a snapshot,
+ * more is kept, up to the snapshot's size, beyond which a new snapshot is cheaper. A full disk
+ * keeps nothing extra for a snapshot. These sizes count the writes of all groups, so they bound the
+ * node's whole journal and its replay at a restart.
  */
 final class JournalTrimmer {
 
@@ -110,15 +109,15 @@ final class JournalTrimmer {
     void spaceChanged(boolean isAvailable) {
         hasSpace = isAvailable;
         if (isAvailable) return;
-        // The engine holds on to its last entry. Release that too, or an idle group would keep all
-        // later journal segments from being deleted.
+        // The consensus engine never releases its last entry. On a full disk, release it anyway:
+        // otherwise an idle group's last entry would pin its journal segment and all later ones.
         if (releasedByEngine + 1 == lastOfBacklog) releasedByEngine++;
         release();
     }
 
     /**
-     * Records that a snapshot was installed, so the log up to its index is no longer needed. The
-     * journal may also begin after an older snapshot of this node, which is now obsolete.
+     * Records that a snapshot was installed, so the log up to its index is no longer needed. That
+     * index counts as trimmed, so that this node stops offering its own older snapshots.
      */
     void installed(LogId base) {
         durableApplied = base.index();
@@ -142,21 +141,22 @@ final class JournalTrimmer {
     }
 
     /**
-     * Tracks the tail of the journal that is retained for lagging members: finds the index that
-     * lies a given number of bytes before the last applied entry. Counting starts with the process,
-     * so all older entries count as further back.
+     * Finds where the journal's tail begins: the newest bytes, which are kept for lagging members.
+     * Bytes are counted only since this process started, so older entries are all treated as
+     * written at that moment.
      */
     private static final class Tail {
 
         /**
-         * How many (index, byte count) samples are taken over the length of the tail, the bytes
-         * kept for lagging members.
+         * How many log positions are sampled within the journal bytes that are kept for lagging
+         * members. More samples make trimming more precise.
          */
         private static final int MARKS_PER_TAIL = 16;
 
         /**
-         * For snapshot receivers, the journal retains this many times its normal tail (the bytes
-         * kept for lagging members), or the snapshot's size if larger.
+         * A member that gets a snapshot needs the log after it. For such a member, the journal
+         * keeps this multiple of the bytes that it keeps for lagging members, or the snapshot's
+         * size if larger.
          */
         private static final int TAILS_RETAINED = 8;
 
@@ -167,7 +167,7 @@ final class JournalTrimmer {
         private long total;
         private long markedTotal;
 
-        /** The last index that lies before the tail; 0 if none is known. */
+        /** The last index that is too old to be kept for lagging members; 0 if none is known. */
         private long droppedIndex;
 
         /** The last index that is too old to be retained even for snapshot receivers. */
@@ -195,8 +195,8 @@ final class JournalTrimmer {
         }
 
         /**
-         * Moves the start of the retained tail forward, counting the bytes that all groups have
-         * written to the shared journal after this group's entries.
+         * Advances the indexes up to which entries are too old to keep. An entry also ages when
+         * other groups write to the shared journal after it.
          */
         void overtaken(SegmentBacklog backlog, long snapshotBytes) {
             droppedIndex = Math.max(droppedIndex, backlog.indexBehind(tailBytes));

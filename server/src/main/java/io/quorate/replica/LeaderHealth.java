@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides when an unhealthy leader steps down: if its disk is full, its store is stalled or
- * corrupt, or nothing commits although a majority responds (the followers may be unable to write).
- * Such a leader still sends heartbeats, so no election would replace it, and it must transfer
- * leadership itself. If the transfer fails because the reachable members lag too far, it resigns,
- * so that the others can elect a better one. It pauses between attempts, so that leadership does
- * not circle when no node is healthier.
+ * Decides when an unhealthy leader steps down. A leader is unhealthy if its disk is full, its store
+ * is stalled or corrupt, or nothing commits although a majority responds (the followers may be
+ * unable to write).
+ *
+ * <p>It still sends heartbeats, so no election would replace it, and it must transfer leadership
+ * itself. If the reachable members lag too far for a transfer, it resigns, so that the others can
+ * elect a leader. It pauses between attempts, so that leadership does not circle when no node is
+ * healthier.
  */
 final class LeaderHealth {
 
@@ -111,7 +113,7 @@ final class LeaderHealth {
         isStalled = false;
     }
 
-    /** Resets the commit timeout, because a follower is not responsible for commits. */
+    /** Restarts the commit timeout on a follower, because that timeout applies only to leaders. */
     void follows(long nowNanos) {
         committedAtNanos = nowNanos;
     }

@@ -7,13 +7,13 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.history.AutoCompactor;
 
 /**
- * Proposes the leader's own commands: cluster version upgrades, history compactions, and log time
- * updates when a lease or another deadline expires. Compactions are not urgent, so they set no
- * timer and run on the heartbeat ticks.
+ * Proposes the commands that a leader issues by itself: cluster version upgrades, history
+ * compactions, and timestamp entries that expire leases and other deadlines. Compactions are not
+ * urgent, so they set no timer and run on the heartbeat ticks.
  */
 final class LeaderTasks implements Timed {
 
-    /** The delay before a refused command is retried. After an applied entry there is no delay. */
+    /** The delay before a refused command is proposed again, unless an entry is applied sooner. */
     private static final long RETRY_NANOS = 5_000_000;
 
     private final KeyValueMachine state;

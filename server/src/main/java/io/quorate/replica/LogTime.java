@@ -25,11 +25,12 @@ final class LogTime {
     }
 
     /**
-     * Advances the log time (the replicated clock) on a leader that has applied an entry of its own
-     * term or round. A Paxos leader that regains the lead in the same round continues from its own
-     * latest time, because the timestamps that it proposed may not be applied yet.
+     * Advances the replicated clock. Called on a leader that has applied an entry of its own term
+     * or round. A Paxos leader can regain the lead in the same round, with timestamps that it
+     * proposed still unapplied. It then resumes from its own last reading, so the clock never goes
+     * back.
      *
-     * @param appliedNanos the log time in the applied state
+     * @param appliedNanos the clock's value in the applied state
      */
     void leads(long ofRound, long nowNanos, long appliedNanos) {
         if (round != ofRound) begin(ofRound, nowNanos, appliedNanos);
@@ -44,7 +45,7 @@ final class LogTime {
         sinceNanos = nowNanos;
     }
 
-    /** The current time of the log; empty if this node cannot know it. */
+    /** The current value of the replicated clock; empty if this node cannot know it. */
     OptionalLong at(long nowNanos) {
         return isKnown
                 ? OptionalLong.of(baseNanos + Math.max(0, nowNanos - sinceNanos))

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides when a leader proposes a timestamp entry, which advances the log time and so drives lease
- * and TTL expiry: right before time-dependent commands, and when a deadline passes that no other
- * entry would trigger.
+ * Decides when a leader proposes a timestamp entry. Such entries advance the log time, the
+ * replicated clock by which leases and TTLs expire. One is proposed right before time-dependent
+ * commands, and when a deadline passes.
  */
 final class LogTimeProposer {
 
@@ -36,12 +36,12 @@ final class LogTimeProposer {
         isPaused = isFenced;
     }
 
-    /** Excludes a process pause from the log time, which resumes from the last {@link #update}. */
+    /** Resumes the replicated clock from the last {@link #update}, skipping a process pause. */
     void skipPause() {
         time.reset();
     }
 
-    /** Starts, advances or resets the log time, depending on whether this node leads. */
+    /** Starts, advances or stops the replicated clock, depending on whether this node leads. */
     void update(long nowNanos) {
         boolean hasAll = engineView.leads() && state.applied().term() == engineView.round();
         if (hasAll && !isPaused) time.leads(engineView.round(), nowNanos, state.time());
@@ -55,12 +55,12 @@ final class LogTimeProposer {
         return new ReplicaInput.Write(command, write.callback());
     }
 
-    /** The time of the log, if this node leads and knows it. */
+    /** The current value of the replicated lease clock, if this node leads and knows it. */
     OptionalLong at(long nowNanos) {
         return time.at(nowNanos);
     }
 
-    /** The command of a timestamp entry. The log time must be known. */
+    /** Encodes a command that carries the replicated clock's current value, which must be known. */
     Bytes timestamp(long nowNanos) {
         long now = time.at(nowNanos).orElseThrow();
         return CommandCodec.encode(

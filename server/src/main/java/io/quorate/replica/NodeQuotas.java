@@ -26,7 +26,7 @@ public record NodeQuotas(
      */
     private static final int TRANSFERS_MAX = 2;
 
-    /** The most concurrent scrubs. Each pins a store view and a row, and more are no faster. */
+    /** The most concurrent scrubs. Each holds a store snapshot and a row; more are no faster. */
     private static final int SCANS_MAX = 4;
 
     /** Creates a node's quotas; {@code leasesMax} limits all groups' leases and clients. */
@@ -39,7 +39,7 @@ public record NodeQuotas(
                 BudgetShare.of(leasesMax));
     }
 
-    /** Returns shares of the same quotas for another replica of this node. */
+    /** Returns quotas for another replica, which draw on the same node-wide limits. */
     public NodeQuotas another() {
         return new NodeQuotas(
                 snapshots.another(),

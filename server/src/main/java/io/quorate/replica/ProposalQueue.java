@@ -37,13 +37,14 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * The most time-dependent writes that may follow one timestamp entry. Each timestamp entry can
-     * expire twice as many TTL keys as this many puts create, so expiry keeps up however large a
-     * batch gets. Each TTL put in a transaction counts as one write.
+     * The most time-dependent writes, such as TTL puts, per timestamp entry in a batch. Keys expire
+     * only when a timestamp entry is applied, and each can expire twice this many TTL keys. So
+     * expiry keeps up however large a batch gets. Each TTL put in a transaction counts as one
+     * write.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
-    /** Leases and clients allowed beyond the node's limit, reserved for users who hold few. */
+    /** Extra leases and client sessions beyond the node's limit, only for users who hold few. */
     private static final int RESERVE_FOR_OTHERS = 256;
 
     private final EngineView engineView;
@@ -78,7 +79,7 @@ final class ProposalQueue implements Timed {
         this.observer = observer;
     }
 
-    /** The number of writes that callers wait for, without those of this turn. */
+    /** The number of client writes that await a result, except those queued in this turn. */
     int size() {
         return pending.size() + lockWaits.size() - internal;
     }
@@ -191,8 +192,9 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Returns the writes that may be proposed, in order, preceded by a timestamp entry if any
-     * depends on the time. They are checked in order, because refusing one may forbid later ones.
+     * Returns the writes that may be proposed, in order, and fails the others. A timestamp entry
+     * goes first if any write depends on the time. Writes are checked in order, because a write
+     * must fail if one that has to precede it was refused.
      */
     private List<ReplicaInput.Write> admitted(
             long nowNanos, List<ReplicaInput.Write> writes, Optional<FullDiskPolicy> reserve) {
@@ -222,7 +224,7 @@ final class ProposalQueue implements Timed {
         return admitted;
     }
 
-    /** Refuses a time-dependent write while this node does not know the log time. */
+    /** Refuses a time-dependent write if the lease clock is unknown, or leases are at the limit. */
     private Optional<Failure> whyNotTimed(long nowNanos, ReplicaInput.Write write) {
         return logTime.at(nowNanos).isEmpty() ? notReady() : whyNoLease(write.command());
     }
@@ -239,8 +241,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Refuses, for a retry, a command that needs a newer cluster version than this group has. A new
-     * group gets the cluster's version shortly after its first election.
+     * Returns a retryable failure if a command needs a newer cluster version than this group has. A
+     * retry helps, because a new group is upgraded shortly after its first election.
      */
     private Optional<Failure> whyTooNew(Bytes command) {
         int version = state.clusterVersion();

@@ -93,7 +93,7 @@ public final class Replica implements GroupReplica {
     private long timedOutTerm;
     private long nowNanos;
 
-    /** The version of the accounts for which a flush was last requested. */
+    /** The version of the users and roles at the last flush that a permission change triggered. */
     private long durableRights;
 
     public Replica(
@@ -442,14 +442,15 @@ public final class Replica implements GroupReplica {
         health.update(nowNanos, own, mustNotLead()).ifPresent(this::step);
     }
 
-    /** Whether new writes reach this replica: it has a leader, and its site is not fenced. */
+    /** Whether new writes can reach this replica: it has a leader, and is not fenced off. */
     private boolean isFed() {
         return engineView.leader().isPresent() && site.fence().isEmpty();
     }
 
     /**
-     * Whether this node must not campaign: it is isolated, or its membership predates a site
-     * promotion and may give it a vote that no longer counts.
+     * Whether this node must not campaign. It may be cut off from its group for a standby site's
+     * promotion. Or its log may lack that promotion's new membership, and so list voters that no
+     * longer count.
      */
     private boolean mustNotLead() {
         return site.isIsolated() || engineView.members().epoch() < site.epoch();
@@ -549,8 +550,9 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Flushes group 1 after a permission change. After a restart without a majority, quorum
-     * keyspaces authorize by the durable state alone, which must not lack a revocation.
+     * Flushes the store of group 1, the metadata group, after a permission change. If the node
+     * restarts without a majority, quorum keyspaces check permissions against the flushed state
+     * alone. Without this flush, a revoked permission could come back.
      */
     private void flushRights() {
         if (!group.isFirst() || state.accounts().version() == durableRights) return;

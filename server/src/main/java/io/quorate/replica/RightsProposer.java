@@ -8,9 +8,10 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
 
 /**
- * Copies the users and permissions from group 1 into another group's log. That group's leader
- * proposes a copy as soon as this node's group 1 has a newer version, ahead of the queued commands.
- * So no command is authorized by older permissions than those under which this node accepted it.
+ * Copies the users and permissions from group 1, the metadata group, into another group's log. The
+ * other group's leader proposes the copy, ahead of all queued commands, as soon as its node sees a
+ * newer version in group 1. So a command is never checked against older permissions than the node
+ * had when it accepted the command.
  */
 final class RightsProposer {
 

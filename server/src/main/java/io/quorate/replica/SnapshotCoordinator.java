@@ -71,7 +71,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
      */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
-    /** The waiting members whose snapshot is withheld. Each is reported once. */
+    /** The members denied a snapshot due to divergence, so that each denial is logged once. */
     private final SortedSet<NodeId> withheld = new TreeSet<>();
 
     private long nowNanos;
@@ -127,8 +127,8 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     }
 
     /**
-     * Defers a snapshot offer from another site while members of the local site are asked for a
-     * snapshot or one of them is sending one. Returns whether the offer was deferred.
+     * Defers a snapshot offer from another site, to get the snapshot from a member of this site
+     * instead. Returns whether the offer was deferred.
      */
     boolean asksNeighbours(long now, NodeId from, Manifest offered) {
         SiteStatus site = owner.site();
@@ -142,8 +142,8 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // Call this even while a member of this site is sending a snapshot. It records the remote
-        // offer, so the timeout does not restart if that local transfer fails.
+        // Call this even while a member of this site is sending a snapshot, to keep the remote
+        // offer's wait running. If the local transfer fails, the wait then does not start over.
         boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
         if (!isReceiving()) {
             if (!defers) return false;
@@ -249,7 +249,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         return sending.lastBytes();
     }
 
-    /** Frees the transfer slot, and keeps the journal for a receiver that now has the snapshot. */
+    /** Ends a snapshot transfer. On success, keeps the later log until the receiver catches up. */
     void ended(NodeId to, Optional<LogId> base) {
         transfers.to(to).hold(0);
         withheld.remove(to);

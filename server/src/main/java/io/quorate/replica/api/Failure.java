@@ -28,7 +28,7 @@ public sealed interface Failure {
     /** An earlier write, which must take effect first, was not done. */
     record OutOfOrder() implements Failure {}
 
-    /** This node has no state yet: it is new, or knows of no committed entry since it started. */
+    /** This node has no data to serve yet: it is new, or has seen no commit since it started. */
     record NoState() implements Failure {}
 
     /** The leader could not confirm the read index in time. */
@@ -70,8 +70,8 @@ public sealed interface Failure {
     record StatesDiverged() implements DigestFailure {}
 
     /**
-     * This node has lost its data directory, as a member that knew the old one reports. The node
-     * therefore takes no part in the cluster.
+     * This node has lost its data directory: a member reports that it knew the node with a
+     * different one. The node therefore takes no part in the cluster.
      */
     record DiskLost(NodeId knownBy) implements Failure {}
 
@@ -93,10 +93,10 @@ public sealed interface Failure {
     sealed interface SessionFailure extends Failure {}
 
     /**
-     * The replica did not reach the session's floor (minimum revision) in time.
+     * The replica did not reach the session's minimum revision ({@code floor}) in time.
      *
      * @param here the replica's own epoch and revision
-     * @param better a member that has reached the floor, if one is known
+     * @param better a member that has reached that revision, if one is known
      */
     record Behind(Floor floor, Floor here, Optional<NodeId> better) implements SessionFailure {}
 

@@ -77,8 +77,8 @@ public interface GroupReplica {
     }
 
     /**
-     * Lengthens the replica's election timeout by {@code slackNanos}. The event loop then runs the
-     * replica at once.
+     * Lengthens the replica's election timeout by {@code slackNanos}. The event loop runs the
+     * replica right after this call.
      */
     default void setTimeoutSlack(long now, long slackNanos) {}
 }

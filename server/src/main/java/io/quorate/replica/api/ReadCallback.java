@@ -16,7 +16,7 @@ public interface ReadCallback {
     /** The replica could not serve the read at the required consistency. */
     void failed(Failure failure);
 
-    /** The keys of a linearizable read, which waits while a prepared transaction writes any. */
+    /** The keys of a linearizable read. The read waits while a transaction write-locks any. */
     default Optional<KeySpan> keys() {
         return Optional.empty();
     }

@@ -34,7 +34,7 @@ public sealed interface ReplicaInput {
     /** An input that only the replica of a consensus group handles. */
     sealed interface ForGroup extends ReplicaInput {}
 
-    /** An input that only the replica of a ring handles. */
+    /** An input that only the replica of a ring (quorum keyspace) handles. */
     sealed interface ForRing extends ReplicaInput {}
 
     /** Drops an input meant for the other kind of replica, and fails it if it is a request. */
@@ -42,7 +42,7 @@ public sealed interface ReplicaInput {
         if (this instanceof Request request) request.refuse(new Failure.NoState());
     }
 
-    /** A client's request. An overloaded replica refuses only these inputs. */
+    /** A client's request: the only kind of input that an overloaded replica may refuse. */
     sealed interface Request extends ReplicaInput {
 
         /** Tells the caller that the request was not done, and why. */
@@ -101,14 +101,14 @@ public sealed interface ReplicaInput {
     record Flushed(LogId durableApplied) implements ReplicaInput {}
 
     /**
-     * The node is about to stop. A ring's replica accepts no more writes from peers, and a group's
-     * leadership is no longer transferred to this node.
+     * The node is about to stop. A quorum keyspace's replica accepts no more writes from peers. A
+     * consensus replica no longer accepts leadership transfers.
      */
     record Drain() implements ReplicaInput {}
 
     /**
-     * All members have accepted this node's data directory, so a group that has never had an
-     * election may start one at once.
+     * All members have confirmed that this node has not lost an earlier data directory. A new group
+     * may now hold its first election at once.
      */
     record Accepted() implements ForGroup {}
 

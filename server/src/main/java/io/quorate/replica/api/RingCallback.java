@@ -8,6 +8,6 @@ public interface RingCallback {
     /** Receives the quorum keyspace's response. */
     void replied(RingReply reply);
 
-    /** The node refused the call before the ring saw it. */
+    /** The node refused the call before it reached the quorum keyspace. */
     void failed(Failure failure);
 }

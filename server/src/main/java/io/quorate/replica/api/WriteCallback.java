@@ -9,8 +9,9 @@ import io.quorate.core.command.Outcome;
 public interface WriteCallback {
 
     /**
-     * The default wait for locks. Clients stop retrying half a second before their deadline, and
-     * this wait is shorter, so even their last attempt learns in time that it failed.
+     * How long a write waits for locks by default. A client's last retry starts at least half a
+     * second before its deadline. This wait is shorter, so that even the last retry gets a response
+     * in time.
      */
     long LOCK_WAIT_NANOS = 250_000_000;
 
@@ -37,8 +38,8 @@ public interface WriteCallback {
 
     /**
      * Whether the write may still be proposed; asked right before proposing. If not, it fails with
-     * {@link Failure.OutOfOrder}. Either an earlier write that must precede it has failed, and the
-     * caller will resend that one, or the caller has given up and gets no response.
+     * {@link Failure.OutOfOrder}. Return false if a write that must precede this one has failed and
+     * will be resent, or if the caller has given up.
      */
     default boolean mayPropose() {
         return true;
@@ -52,7 +53,7 @@ public interface WriteCallback {
     default void leadershipEnded() {}
 
     /**
-     * Writes that return equal objects here enter the log in order: if one waits for a lock, the
+     * An ordering key. Writes with equal keys enter the log in order: if one waits for a lock, the
      * later ones wait too.
      */
     default Object order() {

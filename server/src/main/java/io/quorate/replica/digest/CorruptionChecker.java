@@ -26,15 +26,15 @@ import java.util.function.Consumer;
 
 /**
  * Detects corruption and divergence by comparing state digests (hashes) across replicas. Each
- * member computes its digest after the same entry, and reports it to the leader. The leader appends
- * all reports as one entry, which is also the point for the next reports. So all members see the
- * same reports and reach the same verdict, at the cost of one entry. The leader appends one only
- * while a member needs a comparison, so an idle group writes nothing.
+ * member computes its digest after the same log entry, and reports it to the leader. The leader
+ * appends all reports as one entry, so all members reach the same verdict. Applying that entry also
+ * makes each member compute its next digest. The leader appends one only while a member needs a
+ * comparison, so an idle group writes nothing.
  *
  * <p>A member replaces its state only if it differs from the majority's, and only with an intact
- * state from that majority. Its log is still good, so it continues to vote and to acknowledge
- * entries. But its state is quarantined: the member serves no reads, does not lead and sends no
- * snapshots.
+ * state from that majority. Until then its state is quarantined: the member serves no reads, does
+ * not lead and sends no snapshots. Its log is still good, so it continues to vote and to
+ * acknowledge entries.
  */
 public final class CorruptionChecker implements Timed {
 
@@ -73,8 +73,8 @@ public final class CorruptionChecker implements Timed {
     private static final int WAITERS_MAX = 64;
 
     /**
-     * How many comparisons a caller waits for. Only the second is sure to contain only reports made
-     * after the call.
+     * How many digest comparisons a caller waits for. The first may use digests that were computed
+     * before the call; the second cannot.
      */
     private static final int COMPARISONS_TO_AWAIT = 2;
 
@@ -142,9 +142,9 @@ public final class CorruptionChecker implements Timed {
         this.confirmThrottle = new Throttle(limits.periodNanos());
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
-        // Use a stored corruption verdict only if it is in the last applied entry, because a state
-        // found corrupt applies nothing further. A state that has later entries came from a member
-        // that was not suspected.
+        // Act on a stored corruption verdict only if it came with the last applied entry. A replica
+        // that is found corrupt stops applying, so later entries mean that a healthy member's
+        // snapshot has replaced the state.
         if (state.isJustCompared()) applyVerdict();
     }
 
@@ -221,8 +221,8 @@ public final class CorruptionChecker implements Timed {
     }
 
     /**
-     * Reports once per period that the last digest comparison still holds. It needs no timer,
-     * because heartbeats cause enough turns.
+     * Emits the last digest comparison's verdict to logs and metrics once per period, while it
+     * still holds. This needs no timer, because heartbeats wake the replica often enough.
      */
     public void turnEnds(long nowNanos) {
         boolean isCurrent =
@@ -278,16 +278,17 @@ public final class CorruptionChecker implements Timed {
         requestThrottle.reset();
         applyVerdict();
         if (wasHealthy && !isHealthy()) quarantine();
-        // Do not report a state that awaits replacement: it may be gone before the report commits.
+        // Send no digest of a state that awaits replacement. It may be replaced before the report
+        // commits, and the new state would then be judged by the old digest.
         if (!awaitsReplacement()) sendReport(index);
         notifyWaiters();
     }
 
     /**
-     * Acts on a digest comparison that found this node corrupt. A comparison that arrived inside a
-     * snapshot describes the state that the snapshot replaced, and is ignored. If no majority
-     * disagrees with this node's digest, the node reported the corruption itself, perhaps before a
-     * restart. It then keeps reporting it until a scrub has read its rows.
+     * Acts on a digest comparison that found this node corrupt. If a majority has another digest,
+     * the state must be replaced from that majority. Otherwise the node itself reported corrupt
+     * rows, perhaps before a restart, and stays suspect until a scrub has read them. A comparison
+     * from before the last snapshot install is about the replaced state, and is ignored.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 /** An event of corruption checking, for logs and metrics. */
 public sealed interface DigestEvent {
 
-    /** The members' digests were compared at an index. Repeated while nothing changes. */
+    /** The members' digests were compared. Emitted again periodically while the verdict holds. */
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
     /**
@@ -33,7 +33,6 @@ public sealed interface DigestEvent {
      */
     record Scrubbed(long bytes, long nanos, Result result) implements DigestEvent {}
 
-    /** The results of a scrub. */
     enum Result {
         /** All rows are as they were written. */
         INTACT,

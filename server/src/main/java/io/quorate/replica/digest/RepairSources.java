@@ -9,9 +9,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members from which a corrupt replica may fetch a snapshot: the majority whose digests
- * differed from its own. The replica applies no further entries, so it never learns of a newer
- * majority. If all of these members are removed, it uses the leader, as a new member would.
+ * The members from which a corrupt replica may fetch a snapshot: the majority that outvoted its
+ * digest. This set never changes, because a corrupt replica applies no further entries. If all of
+ * them leave the cluster, the replica fetches from the leader, as a new member would.
  */
 final class RepairSources {
 
@@ -26,8 +26,8 @@ final class RepairSources {
     }
 
     /**
-     * Whether a member's snapshot is acceptable. A leader that was accepted once stays so, because
-     * its transfer may outlast its term.
+     * Whether a member's snapshot may replace the corrupt state. A leader that was accepted as a
+     * fallback source stays accepted, because its transfer may outlast its term.
      */
     boolean accepts(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);

@@ -26,7 +26,7 @@ final class ReportCollector {
         claims.put(node, claim);
     }
 
-    /** The reports for the log: one for each of these members. */
+    /** The digest reports to append to the log, one per member, even if it sent none. */
     DigestReports of(Members members) {
         List<DigestReport> all = new ArrayList<>();
         for (Member member : members.members()) {
@@ -36,7 +36,7 @@ final class ReportCollector {
         return new DigestReports(index, all);
     }
 
-    /** A report's weight. During a membership change, voters of both configurations count. */
+    /** Whether a member's digest counts as a voter's, in either half of a joint configuration. */
     private static Weight weight(Members members, Member member) {
         boolean votes =
                 member.now() == Member.Suffrage.VOTER

@@ -144,7 +144,7 @@ public final class Scrubber implements Timed {
         hasRun = false;
     }
 
-    /** Stops scrubbing until {@link #resume}: a scrub's view pins the space of deleted rows. */
+    /** Stops scrubbing until {@link #resume}, because a scrub keeps deleted rows on the disk. */
     public void pause() {
         isPaused = true;
         if (run.isPresent()) abort();

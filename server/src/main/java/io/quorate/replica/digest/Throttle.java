@@ -29,8 +29,9 @@ final class Throttle {
     }
 
     /**
-     * Sets the timer to when the action may next run. {@code isWanted} is checked only after the
-     * period, because checking it in every turn costs more than one needless wake-up.
+     * Sets the timer to when the action may next run. During the period, the timer is set even if
+     * the action is not wanted: one needless wake-up is cheaper than calling {@code isWanted} in
+     * every event loop turn.
      */
     void arm(Alarm alarm, BooleanSupplier isWanted) {
         if (isWithinPeriod(alarm.nowNanos())) alarm.at(lastNanos + periodNanos);

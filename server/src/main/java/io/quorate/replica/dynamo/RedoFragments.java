@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class RedoFragments {
 
-    /** The first byte of a fragment, which gives its position. No redo record starts with these. */
+    /** A fragment's first byte: first, middle or last fragment. Whole records use other values. */
     private static final int FIRST = 0x7D;
 
     private static final int MIDDLE = 0x7E;
@@ -21,7 +21,7 @@ public final class RedoFragments {
 
     private final List<Bytes> open = new ArrayList<>();
 
-    /** Splits a redo record, or returns it whole if it fits. No result has spare capacity. */
+    /** Splits a redo record, or returns it whole if it fits. Results use exact-size arrays. */
     static List<Bytes> split(Bytes redo, int bytesMax) {
         if (redo.size() <= bytesMax) return List.of(Bytes.wrap(redo.toArray()));
         List<Bytes> fragments = new ArrayList<>();

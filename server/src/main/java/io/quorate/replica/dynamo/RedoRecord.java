@@ -112,9 +112,10 @@ public final class RedoRecord {
     }
 
     /**
-     * Deletes the hints (writes kept for hinted handoff) for one replica, by range where possible:
-     * hints are read from the front, where RocksDB steps over each single tombstone but skips a
-     * range. No batch both sets and drops a hint, so the deletes may come last.
+     * Deletes the hints (writes kept for hinted handoff) for one replica. It uses range deletes
+     * where possible, because a scan of the hints must step over each single RocksDB tombstone, but
+     * skips a deleted range at once. These deletes may come last in the batch, because no batch
+     * both adds and deletes the same hint.
      */
     private void dropHints(int seat, DotSet dots) {
         for (DotSet.Run run : dots.runs()) {

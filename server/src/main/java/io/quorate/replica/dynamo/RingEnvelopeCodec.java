@@ -8,8 +8,9 @@ import io.quorate.core.store.RowWriter;
 import java.util.Optional;
 
 /**
- * Encodes the message envelopes of rings: the version, one byte for the kind, and the fields in
- * order. Rows have the same bytes as in the store. A new kind or field needs a new cluster version.
+ * Encodes the messages between a quorum keyspace's replicas: the sender's ring version, one byte
+ * for the message kind, and the fields in order. Rows have the same bytes as in the store. A new
+ * kind or field needs a new cluster version.
  */
 public final class RingEnvelopeCodec {
 
@@ -34,13 +35,12 @@ public final class RingEnvelopeCodec {
         TAKE_HINTS,
         HINTS,
         NEW_RING,
-        /** From cluster version 4 on. */
+        /** Sent only in cluster version 4 and later. */
         COORDINATE_WITH_TERMS,
-        /** From cluster version 7 on. */
+        /** Sent only in cluster version 7 and later. */
         COORDINATE_MUTATION
     }
 
-    /** The kinds of mutations. */
     enum MutationKind {
         PUT,
         DELETE,
@@ -49,12 +49,11 @@ public final class RingEnvelopeCodec {
         REMOVE
     }
 
-    /** The kinds of replies to writes. */
     enum ReplyKind {
         DONE,
         UNKNOWN,
         REFUSED,
-        /** From cluster version 7 on. */
+        /** The reply to an increment, with the counter's new value. Needs cluster version 7. */
         DONE_WITH_SUM
     }
 
@@ -66,7 +65,7 @@ public final class RingEnvelopeCodec {
         return to.done();
     }
 
-    /** Empty if the bytes are malformed. The result shares their array. */
+    /** Decodes a message; empty if the bytes are malformed. The result shares the input's array. */
     public static Optional<RingEnvelope> decode(Bytes bytes) {
         return RowReader.untrusted(
                 bytes,

@@ -10,8 +10,8 @@ import io.quorate.replica.journal.SegmentBacklog;
 import java.util.OptionalLong;
 
 /**
- * Flushes a quorum keyspace's store, and releases the journal entries that the flush covers. No
- * tail is kept, because other members never read these entries.
+ * Flushes a quorum keyspace's store, and releases the journal entries that the flush covers. Unlike
+ * a Raft log, none are kept for lagging members, because other members never read them.
  */
 final class RingFlusher implements Timed {
 

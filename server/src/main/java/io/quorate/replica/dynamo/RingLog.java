@@ -43,8 +43,8 @@ final class RingLog {
     private final List<JournalRecord> beforeNext = new ArrayList<>();
 
     /**
-     * The last index written before this process started. Tickets (journal write numbers) count
-     * from 1 at the entry after it.
+     * The last index written before this process started. The journal numbers this process's writes
+     * from 1, so write n holds the entry at this index plus n.
      */
     private final long recoveredIndex;
 
@@ -88,8 +88,8 @@ final class RingLog {
     }
 
     /**
-     * Whether the journal lost entries. The next entry written must record that loss in the
-     * replica's state, because writing it also marks the journal as repaired.
+     * Whether the journal has lost entries. If so, the next entry must record the loss in the
+     * replica's own state, because the journal forgets the loss once that entry is written.
      */
     boolean hasHole() {
         return hasHole;
@@ -148,8 +148,9 @@ final class RingLog {
     }
 
     /**
-     * Applies an entry; false if the store is stalled. The applied index also advances over
-     * fragments that a crash left incomplete, so that the journal can release them.
+     * Applies an entry; false if the store is stalled. Fragments of a redo record that a crash left
+     * incomplete change no rows. They still advance the applied index, so that the journal can
+     * release them.
      */
     private boolean tryApply(Entry entry) {
         Bytes payload = entry.payload();

@@ -233,7 +233,7 @@ public final class RingReplica implements GroupReplica {
         return alarm.nanos();
     }
 
-    /** The open calls, plus one while a graceful shutdown still has work to do for peers. */
+    /** The open client calls, plus one while a graceful shutdown must wait for work for peers. */
     @Override
     public int requestsInFlight() {
         boolean isDraining = !isStopping && machine.filter(RingMachine::isDraining).isPresent();

@@ -48,7 +48,7 @@ import java.util.function.Function;
  */
 public final class RingStore implements RowStore {
 
-    /** The term of every entry. A ring's log is local, and has no leaders. */
+    /** The constant term of all entries: a quorum keyspace's log is local and has no leader. */
     static final long TERM = 1;
 
     private final Store store;

@@ -10,15 +10,17 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The keys of a ring's store, and the checksum behind each value.
+ * The layout of a quorum keyspace's store. Each value ends with a checksum. A dot is the 8-byte id
+ * of a write, and a seat is a replica's position in the ring.
  *
  * <pre>
- * LATEST   1, key          the stripped row
- * CHANGES  dot (8)         the key of that write
- * HISTORY  seat, dot (8)   a hint
- * META     1, key          nothing: the row has a tombstone
- *   META     2, time, key    nothing: the first value of the row expires then
- * META     a word          the applied index, the metadata, the ring
+ * Family   Key             Value
+ * LATEST   1, key          the row, without the causal context that the replica's clock implies
+ * CHANGES  dot             the key that the write changed
+ * HISTORY  seat, dot       a write kept for hinted handoff to that replica
+ * META     1, key          empty; marks a row that has a tombstone
+ * META     2, time, key    empty; says when the row's first value expires
+ * META     a fixed name    the applied index, the replica's metadata, or the ring configuration
  * </pre>
  */
 public final class RingStoreLayout {

@@ -15,8 +15,9 @@ import java.util.OptionalLong;
 public final class AutoCompactor {
 
     /**
-     * How many time marks (pairs of a time and the newest revision then) are recorded per retention
-     * period. History may be kept one mark interval longer than requested.
+     * How many times per retention period the current revision is recorded with its time.
+     * Compaction by age cuts only at these marks, so history may be kept one interval longer than
+     * requested.
      */
     private static final int MARKS = 32;
 
@@ -33,9 +34,9 @@ public final class AutoCompactor {
     }
 
     /**
-     * The command to propose, if one is due.
+     * The compaction command to propose, if one is due.
      *
-     * @param logNanos the time of the log, if this node leads and knows it
+     * @param logNanos the replicated clock's value, if this node leads and knows it
      */
     public Optional<Command> due(long nowNanos, OptionalLong logNanos) {
         if (logNanos.isEmpty()) return Optional.empty();
@@ -60,8 +61,8 @@ public final class AutoCompactor {
     }
 
     /**
-     * The compaction by age, if due: when some history has expired, or when there are new revisions
-     * and the last time mark (a revision with its time) is old.
+     * The command that compacts by age, if due. It also records the current revision with its time.
+     * So it is due when history has expired, and also when new revisions need such a record.
      */
     private Optional<Command> byAge(long nanos, long now) {
         RevisionTimeMarks marks = state.historyMarks();

@@ -16,7 +16,7 @@ public sealed interface HistoryRetention {
     /**
      * Keep history that is younger than this.
      *
-     * @param nanos in log time
+     * @param nanos by the group's replicated clock, which stops while there is no leader
      */
     record ByAge(long nanos) implements HistoryRetention {}
 }

@@ -6,10 +6,11 @@ import io.quorate.core.state.row.ChangeId;
 import java.util.Optional;
 
 /**
- * A request to read a page of rows to remove. It may wait for the disk, so it runs off the loop.
+ * A request to read a page of compacted history rows to delete. It may wait for the disk, so it
+ * runs off the event loop.
  *
- * @param installs how many snapshots had been installed at the time of the request
- * @param view a view for this page, closed with it
+ * @param installs the number of snapshots installed so far, to detect a page from a replaced state
+ * @param view the store view to read, which is closed after the read
  */
 public record PurgePageRequest(long installs, KeyValueView view, ChangeId from, int rowsMax) {
 

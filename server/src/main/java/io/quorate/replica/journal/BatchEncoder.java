@@ -105,8 +105,8 @@ final class BatchEncoder {
     }
 
     /**
-     * Writes a commit index. It is stored as an extra field of a compaction point record whose own
-     * index is 0, so that no entry is dropped.
+     * Writes a commit index. So that earlier releases can read it, it is an extra field of a
+     * compaction point record. That record compacts up to index 0, and so drops no entry.
      */
     void committed(GroupId group, long index) {
         header(group, JournalFormat.COMPACTION_POINT, JournalFormat.COMMITTED_BODY_BYTES);
@@ -118,8 +118,8 @@ final class BatchEncoder {
     }
 
     /**
-     * Writes the record that follows a hole (lost batches). It says that the logs continue from the
-     * given batch, the last one before the hole.
+     * Writes the record that ends a hole, a run of lost batches in the journal. It tells recovery
+     * that the logs continue from the last batch before the hole, {@code afterSequence}.
      */
     void resumed(long afterSequence, long round) {
         header(0, JournalFormat.RESUMED, (byte) 0, 16).putLong(afterSequence).putLong(round);

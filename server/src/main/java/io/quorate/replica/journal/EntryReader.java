@@ -48,8 +48,8 @@ final class EntryReader {
     }
 
     /**
-     * Adds an extent's entries in order, up to a last index and a number of bytes, but at least
-     * one.
+     * Reads entries from an extent (a byte range of a segment) into a list, in order. It stops
+     * after index {@code to} or at the byte limit, but reads at least one.
      *
      * @param bytesMax the limit on the added bytes, by {@link Entry#bytes}
      * @return the bytes left, or -1 if they were used up

@@ -21,12 +21,12 @@ import java.util.TreeMap;
  */
 final class GroupIndex {
 
-    /** The most bytes of the group's own entries in one extent. */
+    /** The most bytes of this group's entries in one extent, a run that is indexed as a unit. */
     static final int EXTENT_BYTES = 64 << 10;
 
     /**
-     * The greatest length of an extent, with the records of other groups in between. To find an
-     * entry, at most this much has to be read.
+     * The most segment bytes that one extent (an indexed run of entries) may span, including other
+     * groups' records in between. Finding an entry reads at most this much.
      */
     private static final int SPAN_BYTES = 1 << 20;
 
@@ -49,7 +49,7 @@ final class GroupIndex {
     /** Multi-Paxos: by index, the rounds of re-accepted entries that are not known to be chosen. */
     private final TreeMap<Long, Long> rounds = new TreeMap<>();
 
-    /** The newest extent, as long as the next entry may join it. */
+    /** The newest extent (indexed run of entries), if the next entry may still be added to it. */
     private Extent openExtent;
 
     private int openExtentBytes;
@@ -83,7 +83,7 @@ final class GroupIndex {
         return extents.isEmpty() ? released : extents.lastEntry().getValue().last;
     }
 
-    /** The extent with this index, or the next one above it, if any. */
+    /** The extent (run of entries) that contains this index, or else the next one; null if none. */
     Extent at(long index) {
         Map.Entry<Long, Extent> floor = extents.floorEntry(index);
         if (floor != null && floor.getValue().last >= index) return floor.getValue();
@@ -106,12 +106,12 @@ final class GroupIndex {
         promise = given;
     }
 
-    /** Closes the open extent at a gap between batches, so that no extent spans the gap. */
+    /** Makes the next entry start a new extent, so that no extent spans lost batches. */
     void markGap() {
         openExtent = null;
     }
 
-    /** The commit index of a log that may have gaps (Paxos); empty if the engine records none. */
+    /** Multi-Paxos: the index up to which all entries are chosen; empty if none is recorded. */
     OptionalLong learned() {
         return learned;
     }
@@ -209,8 +209,8 @@ final class GroupIndex {
     /** Drops all entries, and restarts the log after an index. */
     void rebase(long index) {
         truncateSuffix(0);
-        // After the journal has lost batches, even committed entries may be separated from the
-        // state by a gap, and be replaced. So the commit index may move back.
+        // The commit index may move back here. If the journal has lost batches, committed entries
+        // after the lost ones no longer connect to the applied state, and are dropped.
         committed = Math.min(committed, index);
         released = Math.max(released, index);
     }

@@ -96,12 +96,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Registers the groups that the node hosts, and removes deleted ones. Call it before any group
-     * is {@link #recovered}, so that a hole applies to every group, even one that lost all its
-     * records.
+     * Registers the groups that the node hosts, and removes deleted ones. Call it before {@link
+     * #recovered}, so that a loss of batches is reported to every group, even one with no records
+     * left.
      *
-     * @throws JournalCorruptException if the journal has a group that is newer than the roster, the
-     *     node's stored list of groups
+     * @param roster the node's stored list of groups
+     * @throws JournalCorruptException if the journal has a group that is newer than that list
      */
     public void registerGroups(Directory roster) throws JournalCorruptException {
         groups.registerGroups(roster);
@@ -117,10 +117,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns the state with which a group's engine restarts. Once all groups are recovered, a new
-     * journal gets its first record, so that an empty journal beside a non-empty state machine
-     * always means data loss. After a hole, the journal resumes in a new segment from the last
-     * batch before the hole.
+     * Returns the state with which a group's consensus engine restarts.
+     *
+     * <p>Once all groups are recovered, a new journal gets its first record. So an empty journal
+     * beside a non-empty state machine always means data loss. A journal that lost batches instead
+     * starts a new segment, which continues from the last batch before the loss.
      *
      * @param base the last entry that the group's state machine has durably applied
      * @throws JournalCorruptException if entries above the base may be missing
@@ -189,9 +190,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Checks that an engine never truncates entries that its state machine has applied. Call it in
-     * the order in which records and releases arrive, because records that wait for space are
-     * staged after later releases.
+     * Checks that these records truncate no entries that were released as applied. Call it when the
+     * records arrive, not when they are written: while they wait for disk space, a later release
+     * may overtake them and would fail the check.
      */
     public void requireMayTruncate(GroupId group, List<JournalRecord> records) {
         groups.of(group).requireMayTruncate(group, records);

@@ -39,12 +39,11 @@ final class JournalFormat {
     /** The magic number of a batch: "QJB1" in the file. */
     static final int BATCH_MAGIC = 0x31424A51;
 
-    /** Bytes of a batch's header. */
     static final int BATCH_HEADER_BYTES = 40;
 
     /**
-     * The size of a batch's trailer, which holds the journal's identity plus the batch's sequence
-     * number. It identifies the batch even if the header is lost.
+     * The size of a batch's trailer, which holds the sum of the journal's id and the batch's
+     * sequence number. It identifies the batch even if the header is lost.
      */
     static final int BATCH_TRAILER_BYTES = 8;
 
@@ -58,8 +57,9 @@ final class JournalFormat {
     static final int BATCH_CRC = 28;
 
     /**
-     * The header offset of the highest round that any group has promised so far. If earlier batches
-     * are lost, this still bounds the rounds in which the node may have voted.
+     * The offset in a batch header of the highest term or ballot round that any group has promised
+     * so far. If earlier batches are lost, that value still bounds the rounds in which the node may
+     * have voted.
      */
     static final int BATCH_ROUND = 32;
 
@@ -80,9 +80,9 @@ final class JournalFormat {
     static final int RECORD_ENTRY_KIND = 5;
 
     /**
-     * The header offset of two bytes that only a promise record uses: how long the node may have
-     * promised not to vote (for leader leases), in tenths of a second, plus one. Earlier releases
-     * write 0 and ignore it.
+     * The offset of a two-byte field in a promise record's header. It holds how long the node may
+     * have promised a leader not to vote (a leader lease), in tenths of a second, plus one. Earlier
+     * releases write 0 and ignore the field.
      */
     static final int RECORD_QUIET = 6;
 
@@ -111,14 +111,14 @@ final class JournalFormat {
     static final byte REBASE = 6;
 
     /**
-     * A record that resumes the logs after a hole. Body: a batch's sequence number (8) and a round
-     * (8). Everything between that batch and this record is lost or unreliable: the logs continue
-     * from that batch, and no lost promise was for a higher round. The group is 0. The record is in
-     * a segment's first batch, so that it cannot be separated from what it revokes.
+     * A record that continues the logs after lost batches. Body: the sequence number of the last
+     * batch before the loss (8), and the highest round that a lost promise can have had (8). The
+     * group is 0. Log records between that batch and this record are void. It is in a segment's
+     * first batch, so that later batches of the segment are never read without it.
      */
     static final byte RESUMED = 7;
 
-    /** A record that a group no longer needs the records lost in a hole. No body. */
+    /** A record that a group has recovered from the loss of journal batches. No body. */
     static final byte REPAIRED = 8;
 
     /** A record of re-accepted Paxos entries. Body: first index (8), last index (8), round (8). */
@@ -139,7 +139,10 @@ final class JournalFormat {
 
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
-    /** The no-vote period of a promise record that stores none: the usual election timeout. */
+    /**
+     * How long a node is assumed to have promised not to vote (for a leader lease), if its promise
+     * record stores no duration. It is the usual election timeout.
+     */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
     private JournalFormat() {}

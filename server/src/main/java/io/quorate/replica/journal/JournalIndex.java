@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The journal's in-memory index of all groups, built from the batches on disk. New and replayed
- * batches take the same path, so a restart rebuilds the same state.
+ * The journal's in-memory index of all groups, built from the batches on disk. The same code
+ * indexes new and replayed batches, so a restart rebuilds the same state.
  *
- * <p>Lost batches leave a hole. Later batches may depend on the lost ones, so the logs stay as they
- * were before the hole, as after a crash at that point. Only the promises (terms and votes) of
- * later batches count, until a RESUMED record continues the logs from that point.
+ * <p>If batches are lost (a hole), later ones may depend on them. So replay leaves the logs as they
+ * were before the hole, as after a crash at that point. It takes only the terms and votes from
+ * later batches, until a RESUMED record says that the logs continue.
  */
 final class JournalIndex {
 
@@ -31,13 +31,13 @@ final class JournalIndex {
     private long oldestSegment;
     private long highestRound;
 
-    /** The sequence number of the last batch before a hole, while the logs have not resumed. */
+    /** The number of the last batch before lost ones; empty once the logs continue from it. */
     private Optional<Long> holeAfterSequence = Optional.empty();
 
     /**
-     * The hole (lost batches), set only while replaying the batch that resumes the logs after it.
-     * That batch names every group that the node hosted, so a group that appears later has lost
-     * nothing.
+     * The loss of batches with which newly seen groups are marked. It is set only during replay of
+     * the checkpoint that follows the loss. That checkpoint lists every group that the node hosted
+     * then, so a group that first appears later has lost nothing.
      */
     private Optional<JournalHole> hole = Optional.empty();
 
@@ -51,7 +51,7 @@ final class JournalIndex {
         return highestRound;
     }
 
-    /** The sequence number of the last batch before lost ones, until the logs have resumed. */
+    /** The number of the last batch before lost ones; empty once the logs continue from it. */
     Optional<Long> holeAfterSequence() {
         return holeAfterSequence;
     }
@@ -99,7 +99,7 @@ final class JournalIndex {
                 && logs.values().stream().noneMatch(log -> log.isRecorded);
     }
 
-    /** Records that a group's state matches this journal. Returns whether all groups' do. */
+    /** Marks a group's state as consistent with this journal. Returns whether all groups are. */
     boolean markVerified(GroupId group) {
         verified.add(group);
         return verified.containsAll(logs.keySet());

@@ -21,9 +21,9 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
     }
 
     /**
-     * The bytes reserved at the end of each segment for the journal's checkpoints. They let old
-     * segments be deleted even if the disk is too full for a new one. About twenty checkpoints fit,
-     * with the most groups and the longest names.
+     * The bytes reserved at the end of each segment for checkpoints, which must be written before
+     * old segments are deleted. So deletion works even if the disk is too full for a new segment.
+     * About twenty checkpoints of the largest size fit.
      */
     int reserveBytes() {
         return Math.min(256 << 10, segmentBytes / 8);

@@ -24,7 +24,6 @@ public final class JournalQueue {
     /** The limit on one fetch, by {@link Entry#bytes}; a single entry may be larger. */
     public static final int FETCH_BYTES_MAX = 1 << 20;
 
-    /** A request to a journal. */
     public sealed interface Request {
 
         /** Make records durable, after all earlier ones. */
@@ -69,8 +68,9 @@ public final class JournalQueue {
     }
 
     /**
-     * Accepts a request. A release takes effect at once, and may overtake records that wait for
-     * space, so truncations are validated here, in request order.
+     * Accepts a request. Log truncations are validated here, in request order, and not when they
+     * are written: a later release of entries takes effect at once, and may overtake records that
+     * wait for disk space.
      */
     public void take(Request request) throws IOException {
         switch (request) {
@@ -131,7 +131,7 @@ public final class JournalQueue {
         journal.backlogs().forEach(responses::backlog);
     }
 
-    /** Collects the next batch. Returns its size. */
+    /** Picks the waiting records for the next batch. Returns their size in bytes. */
     private long collectBatch() {
         batch.clear();
         tickets.clear();

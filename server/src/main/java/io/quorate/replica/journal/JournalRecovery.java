@@ -286,8 +286,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails if the oldest needed segment is missing. If even the record that names that segment was
-     * lost, recovery goes on, and the node counts as having lost its whole log.
+     * Fails if the oldest needed segment is missing. If the record that says which segment is
+     * needed was lost too, recovery continues, and treats the whole log as lost.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;

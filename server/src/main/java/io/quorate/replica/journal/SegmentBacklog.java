@@ -16,7 +16,7 @@ public record SegmentBacklog(List<Mark> marks) {
      */
     public record Mark(long index, long laterBytes) {}
 
-    /** The highest index that at least this many journal bytes follow; 0 if there is none. */
+    /** The highest index with at least this many journal bytes written after it; 0 if none. */
     public long indexBehind(long bytes) {
         return marks.stream()
                 .filter(mark -> mark.laterBytes() >= bytes)

@@ -37,8 +37,8 @@ final class Segments {
     }
 
     /**
-     * Deletes the segments below a number, oldest first and each durably. So a crash never keeps
-     * truncated entries while losing the record that truncated them.
+     * Deletes the segments below a number, oldest first and each durably. In any other order, a
+     * crash could keep old entries but lose the later record that truncated them.
      */
     void deleteBefore(long number, Disk disk) throws IOException {
         while (oldest() < number) {

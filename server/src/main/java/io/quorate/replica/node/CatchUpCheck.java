@@ -56,8 +56,8 @@ public final class CatchUpCheck implements ReadCallback {
     }
 
     /**
-     * The catch-up progress of a ring's replica, which must count toward the read and write quorums
-     * and have its peers' writes.
+     * The catch-up progress of a quorum keyspace's replica. It has caught up once it counts toward
+     * read and write quorums and has its peers' writes.
      *
      * @param hasSpace false if the disk is full, in which case waiting would not help
      */

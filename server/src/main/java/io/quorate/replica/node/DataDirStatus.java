@@ -3,8 +3,9 @@ package io.quorate.replica.node;
 import io.quorate.core.NodeId;
 
 /**
- * How certain it is that a node's disk holds everything that the node ever promised its cluster. A
- * new data directory looks the same on a new node and on a node that lost an earlier directory.
+ * Whether a node's data directory is known to hold all votes and entries that the node ever
+ * acknowledged. The node cannot tell by itself: an empty directory looks the same on a new node and
+ * on one that lost its disk.
  */
 public sealed interface DataDirStatus {
 
@@ -15,8 +16,8 @@ public sealed interface DataDirStatus {
     record New() implements DataDirStatus {}
 
     /**
-     * The node takes part, but it did not reach some members, which may still know an earlier
-     * directory.
+     * The node takes part in the cluster, but some members have yet to confirm that they knew no
+     * earlier data directory of it.
      */
     record Unconfirmed() implements DataDirStatus {}
 

@@ -17,8 +17,8 @@ final class DiskWatchdog {
     private static final long CHECK_NANOS = 250_000_000;
 
     /**
-     * The missed checks that make a stall. They take one second: thousands of ordinary fsyncs, and
-     * half the timeout of a quorum write.
+     * How many checks in a row must find no completed fsync before the disk counts as stalled. They
+     * take one second: thousands of ordinary fsyncs, and half the timeout of a quorum write.
      */
     private static final int MISSED_CHECKS_MAX = 4;
 

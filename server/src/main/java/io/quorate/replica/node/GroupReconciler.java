@@ -52,7 +52,7 @@ public final class GroupReconciler {
         Map<NodeId, String> announcedZones();
     }
 
-    /** A directory, with the index and the epoch of group 1 at which it was seen. */
+    /** A keyspace directory, with group 1's applied index and epoch when it was read. */
     private record Seen(Directory directory, long index, long epoch) {}
 
     private final GroupScheduler scheduler;
@@ -62,7 +62,7 @@ public final class GroupReconciler {
     private final TxnDriver txns = new TxnDriver(new TxnHost());
     private final NodeId self;
 
-    /** The groups, newest first: moving the newest one's leader disturbs the fewest clients. */
+    /** The groups, newest first, so that leader balancing disturbs the fewest clients. */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
 
@@ -109,8 +109,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * The newest keyspace directory that this node has seen. Older ones, which group 1 replays
-     * after a restart, are ignored: they would bring back deleted groups without their votes.
+     * The newest keyspace directory that this node has seen. Older versions, which group 1 replays
+     * after a restart, are ignored: they would recreate deleted groups whose Raft votes are gone.
      */
     public Directory directory() {
         Directory applied = first().state.directory();
@@ -157,9 +157,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Applies new versions of the keyspace directory to this node. In a cluster with sites, it
-     * first waits until the disk records that version as committed, because a site promotion drops
-     * all entries after the commit index on disk.
+     * Opens and closes this node's replicas to match new versions of the keyspace directory. With
+     * standby sites, it first waits until the commit index on disk covers the version. Otherwise a
+     * site promotion could roll the version back.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {
@@ -178,8 +178,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Whether a member is healthy in all groups that use transactions. A leader needs that, because
-     * it drives two-phase commit from its own node's replicas of the other groups.
+     * Whether a member is healthy in all groups that use cross-group transactions. Only such a
+     * member should lead one, because a leader runs two-phase commit by reading its own node's
+     * replicas of the other groups.
      */
     private boolean seesTransactions(NodeId member) {
         return groups.values().stream()
@@ -201,8 +202,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Raises a group's cluster version to that of group 1, if the group's own members support it.
-     * They may include an older node that group 1 has already removed.
+     * Raises a group's cluster version to that of group 1, the metadata group, if all its members
+     * support it. The check is needed because the group may still contain a node of an older
+     * release that group 1 has already removed.
      */
     private void upgradeVersion(ManagedGroup managed) {
         int version = first().state.clusterVersion();
@@ -233,10 +235,12 @@ public final class GroupReconciler {
     }
 
     /**
-     * Transfers this node's leaderships away if it has lost contact with group 1: it may have been
-     * removed without knowing, and the groups that it leads would then never adopt the new
-     * membership. A group with open transactions is transferred if contact with any group is lost,
-     * because the transactions may be waiting for that group.
+     * Gives up this node's leaderships if it has lost contact with group 1, the metadata group. The
+     * node may have been removed without knowing, and its groups would then never adopt the new
+     * membership.
+     *
+     * <p>It also gives up leading a group with open transactions if it has lost contact with any
+     * other group, because the transactions may be waiting for that group.
      */
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();

@@ -38,8 +38,8 @@ public final class GroupScheduler implements Mailboxes {
     private static final long PASS_NANOS_MAX = 5_000_000;
 
     /**
-     * The node's request limit divided by this is how many requests each group may always have in
-     * flight, even on overload.
+     * Even on an overloaded node, each group may have a small share of the node's request limit in
+     * flight. The share is the limit divided by this number.
      */
     private static final int OWN_SHARE_DIVISOR = 200;
 
@@ -296,8 +296,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * When a replica needs its next tick. While the node refuses all requests it must not campaign,
-     * so only leaders and replicas with open requests get ticks.
+     * When a replica needs its next tick. While the node refuses all requests, as in a shutdown,
+     * idle followers get no ticks, so that they start no elections.
      */
     private long wakeNanos(Slot slot) {
         boolean isPaused = refusal.isPresent() && slot.requests == 0 && !slot.replica.leads();
@@ -310,8 +310,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Each replica
-     * counts as one request until its next turn, because it may still owe responses to peers.
+     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. That count is
+     * raised by one for each replica until it next runs and can report the work that it still owes
+     * to peers.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));

@@ -23,15 +23,15 @@ public final class IncarnationCheck {
     private IncarnationCheck() {}
 
     /**
-     * Returns a node's known incarnation if it differs from the one presented. For a member, the
-     * incarnation in the log counts even if uncommitted, because a leader has met the member. For
-     * any other node, this node's own record counts.
+     * Returns a node's known incarnation (data directory id) if it differs from the one presented.
+     * An incarnation in the log's membership takes precedence, even if uncommitted, because a
+     * leader has seen it. Otherwise the one that this node recorded at first contact is used.
      */
     public static Optional<Long> conflictingIncarnation(
             Members members, NodeId node, long incarnation, PeerIncarnations known) {
         Optional<Long> conflict = conflictInLog(members, node, incarnation);
         if (conflict.isPresent()) return conflict;
-        // Register the node even if the log names it, because that entry may still be truncated.
+        // Record the incarnation locally even if the log has it: that entry may still be truncated.
         Optional<Long> registered = known.register(node, incarnation);
         return logged(members, node).isPresent() ? Optional.empty() : registered;
     }

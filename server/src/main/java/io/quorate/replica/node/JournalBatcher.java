@@ -9,9 +9,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Group commit across groups: submits the journal requests of one scheduler pass as one batch, so
- * that a fast disk does not get an fsync per turn. The last turn of a pass submits at once, so a
- * lone group applies entries while the disk works. Owned by the event loop.
+ * Group commit across consensus groups: collects the journal requests of all replicas that run in
+ * one scheduler pass, and submits them together. Otherwise a fast disk would get one fsync per
+ * replica. The last replica of a pass submits at once, so that it can apply entries while the disk
+ * works. Owned by the event loop.
  */
 public final class JournalBatcher implements JournalPort {
 

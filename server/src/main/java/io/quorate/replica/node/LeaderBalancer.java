@@ -23,8 +23,8 @@ final class LeaderBalancer {
     private SortedSet<GroupId> groupsBefore = new TreeSet<>();
 
     /**
-     * The leadership transfers left in this rebalancing. They are limited, because an unhealthy
-     * member of an older release transfers each leadership back.
+     * How many more leadership transfers this rebalancing may make. Without a limit it might never
+     * end, because an unhealthy member of an older release hands back each leadership that it gets.
      */
     private int movesLeft;
 

@@ -38,8 +38,8 @@ public final class LostDiskGuard {
      * @param members the members that the node knows when it starts; empty if it waits to be added
      * @param timeoutNanos how long the node waits for silent members after another member has
      *     accepted it
-     * @param onChange acts on each new status, and stores it; on a full disk, only later. A node
-     *     that restarts before then asks the members again
+     * @param onChange acts on each new status, and stores it. A full disk delays the storing; if
+     *     the node restarts meanwhile, it asks the members again
      */
     public LostDiskGuard(
             NodeId self,
@@ -94,8 +94,8 @@ public final class LostDiskGuard {
     }
 
     /**
-     * A peer refused the node, because it knows the node by another data directory. If all members
-     * have already accepted the node, the peer is wrong.
+     * Handles a peer's refusal: the peer knows this node by another data directory. The refusal is
+     * ignored if all members have already accepted the current directory.
      */
     public void refused(NodeId by) {
         acceptedBy.remove(by);
@@ -107,9 +107,9 @@ public final class LostDiskGuard {
     }
 
     /**
-     * Handles a peer's report that this node was removed. If the node's own log lacks the removal,
-     * it happened under an earlier data directory, so it counts as a refusal. Otherwise members
-     * that lost their disks could elect this node and form a second cluster.
+     * Handles a peer's report that this node was removed from the cluster. If this node's log lacks
+     * the removal, the node must have lost its disk since then, so it stays out of the cluster.
+     * Otherwise members that lost their disks could elect it and form a second cluster.
      */
     public void removed(NodeId by) {
         if (!members.isRemoved(self)) refused(by);

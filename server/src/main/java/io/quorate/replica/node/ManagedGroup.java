@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One consensus group that the {@link GroupReconciler} manages. It requests nothing new while a
- * request is open.
+ * One consensus group that the {@link GroupReconciler} manages. It submits the reconciler's
+ * requests to the group, and counts those in flight so that the reconciler can wait for them.
  */
 final class ManagedGroup implements ChangeCallback, WriteCallback {
 
@@ -96,9 +96,10 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     }
 
     /**
-     * Whether leadership may move to a voter: it is healthy and has all entries committed at the
-     * last reconciliation, so the transfer is short. Never true in a diverged group, where a
-     * transfer chooses the surviving state, which only the operator may do.
+     * Whether leadership may move to a voter. The voter must be healthy and have all entries
+     * committed at the last reconciliation, so that the transfer is short. Always false if the
+     * replicas have diverged: a transfer then decides whose data survives, which only the operator
+     * may do.
      */
     boolean mayTransferTo(NodeId voter) {
         if (state.digestVerdict() instanceof DigestVerdict.Diverged || !mayLead(voter))
@@ -119,7 +120,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         transferLeadership(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
     }
 
-    /** Tells the replica the accounts of group 1, if it does not have them yet. */
+    /** Passes the cluster's users and roles to this group's replica, if they have changed. */
     void followRights(Accounts accounts) {
         if (group.isFirst() || accounts.version() == rightsVersion) return;
         rightsVersion = accounts.version();

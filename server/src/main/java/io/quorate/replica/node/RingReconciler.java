@@ -93,8 +93,8 @@ public final class RingReconciler {
     }
 
     /**
-     * Moves a ring to the new primary site after a switchover. It does so with the command that
-     * alters a keyspace, so that the old replicas serve until the move is complete.
+     * Moves a quorum keyspace's replicas to the new primary site after a switchover. It proposes an
+     * ordinary keyspace alteration, so the old replicas serve until the move is complete.
      */
     private void moveToVoters(GroupId ring) {
         ManagedGroup firstGroup = groups.first();

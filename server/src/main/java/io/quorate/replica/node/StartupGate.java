@@ -37,7 +37,8 @@ public final class StartupGate {
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
-        // Group 1 has a majority now, so restart the other groups' timeouts to let them elect.
+        // Group 1 has just caught up, so a majority of nodes is up. Restart the wait for the
+        // unavailable groups, which can only now elect their leaders.
         if (all.get(GroupId.FIRST) == Progress.CAUGHT_UP && caughtUp.add(GroupId.FIRST)) {
             unavailableSinceNanos.clear();
         }

@@ -1,18 +1,17 @@
 package io.quorate.replica.node;
 
 /**
- * Adaptive election timeouts: the extra time that a node waits before it treats silence as a
- * failure. A node that is itself delayed cannot tell a slow peer from a dead one, and elections
- * only add load to a busy machine. So the slack grows with the node's own delays and with failed
- * elections, and halves in quiet times. It affects neither leases nor the reaction to closed
- * connections.
+ * Adaptive election timeouts. The slack is extra time that is added to a node's election timeout. A
+ * node that is itself delayed cannot tell a slow peer from a dead one, and elections only add load
+ * to a busy machine. So the slack grows with the node's own delays and with failed elections, and
+ * halves in quiet times. It affects neither leases nor the reaction to closed connections.
  */
 final class TimeoutSlack {
 
-    /** The largest slack, which bounds the extra time to detect a silent failure. */
+    /** The most time added to the election timeout, so that failures are still detected soon. */
     static final long NANOS_MAX = 2_000_000_000;
 
-    /** The shortest delay that adds slack. Shorter ones are normal: a GC pause, a full batch. */
+    /** The shortest event loop delay that extends the election timeout. Shorter ones are normal. */
     static final long DELAY_NANOS_MIN = 100_000_000;
 
     /**
@@ -50,7 +49,7 @@ final class TimeoutSlack {
         return nanos;
     }
 
-    /** Records that the event loop was delayed for this long, which may raise the slack. */
+    /** Records an event loop delay, which may extend the election timeout. */
     void delayed(long nowNanos, long delayNanos) {
         if (delayNanos >= PAUSE_NANOS_MIN) pauses++;
         if (delayNanos >= DELAY_NANOS_MIN)

@@ -23,7 +23,10 @@ final class LockedReads implements Timed {
     /** How long a read waits before it asks for a {@link ReadBarrier}, and before it asks again. */
     static final long BARRIER_NANOS = 20_000_000;
 
-    /** The most read barriers sent at once. Newer reads get theirs once the oldest are served. */
+    /**
+     * The most read barriers sent at once, for the oldest blocked reads. A barrier asks the leader
+     * to hold back new locks on a read's keys.
+     */
     private static final int BARRIERS_MAX = 16;
 
     private record Waiting(ReadCallback read, KeySpan keys, long sinceNanos) {}

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The waiting linearizable reads. Each batch first waits, under its ticket (request number), for
- * the engine to confirm a read index, and then for the state machine to apply that index.
+ * The waiting linearizable reads, in batches keyed by request number (ticket). A batch first waits
+ * for the consensus engine to confirm a read index, and then for the state machine to apply that
+ * index.
  */
 final class PendingReads {
 

@@ -33,8 +33,8 @@ public final class ReadQueue implements Timed {
     private long lastTicket;
 
     /**
-     * The state has every write that was acknowledged before this time, by this node's monotonic
-     * clock: a read index that was requested then has been applied. Empty if none has.
+     * The local monotonic time at which the last applied read index was requested; empty if none is
+     * applied yet. The state contains every write that was acknowledged before this time.
      */
     private OptionalLong freshAsOfNanos = OptionalLong.empty();
 

@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Session reads (read-your-writes, monotonic reads) whose floor, the session's minimum revision, is
- * ahead of this replica. They wait briefly for the replica to catch up, and then fail so that the
- * client tries another member.
+ * Session reads (read-your-writes, monotonic reads) that need a newer revision than this replica
+ * has. They wait briefly for the replica to catch up, and then fail so that the client tries
+ * another member.
  *
- * <p>For waiting reads, the replica also requests a read index. Any revision that a client has seen
- * was committed before its read arrived. So a floor that is still not reached at that index cannot
- * come from this cluster in this epoch.
+ * <p>The replica also requests a read index for them, to detect invalid session tokens. That index
+ * covers every revision that a client can have seen. So a revision that is still not reached there
+ * cannot come from this cluster in this epoch.
  */
 final class SessionReads {
 

@@ -4,9 +4,9 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
 
 /**
- * Lets the only member of a group serve linearizable reads while its store is stalled. No client
- * sees an entry before some member has applied it. So with one member, an unapplied entry is a
- * write still in progress, and a read may be ordered before it.
+ * Lets the only member of a group serve linearizable reads while its store is stalled and cannot
+ * apply committed entries. This is safe because no other member can have applied them, so no client
+ * has seen them. They count as writes still in progress, and a read may be ordered before them.
  */
 public final class SingleMemberReads {
 
@@ -19,7 +19,10 @@ public final class SingleMemberReads {
         this.engine = engine;
     }
 
-    /** Records the end of the log once this member leads. Under Paxos it is unknown before that. */
+    /**
+     * Records the last log index when this member first leads, as a bound on what it may have
+     * applied before its restart. Under Paxos the end of the log is unknown until then.
+     */
     public void turnEnds() {
         if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {
             mayBeVisibleIndex = engine.lastIndex();
@@ -27,9 +30,9 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Whether the applied state includes everything that any client may have seen. Always false
-     * once a member was removed, because that member receives entries for a while and may serve
-     * them.
+     * Whether the applied state includes every write that any client may have seen. Always false if
+     * the group ever had another member: even a removed member receives entries for a while, and
+     * may serve them.
      */
     public boolean hasAllVisibleEntries(long appliedIndex) {
         Members members = engine.members();

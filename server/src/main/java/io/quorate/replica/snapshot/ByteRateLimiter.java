@@ -3,11 +3,13 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Alarm;
 
 /**
- * A token bucket that limits bytes per second. It saves up at most a tenth of a second, so no burst
- * follows a pause. One request may overdraw the bucket, and the next then waits for the refill.
+ * A token bucket that limits bytes per second. It holds at most a tenth of a second's tokens, so no
+ * large burst follows a pause. One request may overdraw the bucket, and the next then waits for the
+ * refill.
  *
- * <p>Groups may share a bucket. Each waits only for the debt at its own last request, so they take
- * turns. One event loop owns all shares, but any thread may call {@link #another}.
+ * <p>Groups may share a bucket. A group waits only until the bytes spent up to its own last request
+ * are refilled, so the groups take turns. One event loop owns all limiters of a bucket, but any
+ * thread may call {@link #another}.
  */
 public final class ByteRateLimiter {
 

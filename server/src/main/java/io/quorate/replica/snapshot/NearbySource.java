@@ -13,14 +13,15 @@ import java.util.OptionalLong;
 public final class NearbySource {
 
     /**
-     * How many offer intervals a member waits per position in its site's member order, so that
-     * members accept a remote snapshot one by one.
+     * Staggers the members of a site, so that they accept a snapshot from another site one by one.
+     * The first member waits for this many repeats of the offer, the second twice as long, and so
+     * on.
      */
     private static final int OFFERS_PER_RANK = 4;
 
     /**
-     * The base wait for a member of the same site to prepare a snapshot, as a multiple of the
-     * timeout for a silent sender. Time per byte is added.
+     * How long to wait for a member of the same site to prepare a snapshot, as a multiple of {@link
+     * SnapshotLimits#silenceNanos}. The wait also grows with the snapshot's size.
      */
     private static final int PREPARING_SILENCES = 3;
 
@@ -40,10 +41,10 @@ public final class NearbySource {
     }
 
     /**
-     * Records that a member of this site is preparing a snapshot, which extends the wait for it.
-     * Once a wait has timed out, this is ignored until this node commits beyond the snapshot
-     * offered by the other site. Otherwise a stuck member could delay every snapshot until the
-     * leader has dropped the log that follows it.
+     * Records that a member of this site is preparing a snapshot, so offers from other sites are
+     * deferred for longer. After such a wait has timed out, the call is ignored until this node has
+     * caught up past the offered snapshot. Otherwise a stuck member could delay each offer until
+     * the leader has trimmed the log that follows it.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);

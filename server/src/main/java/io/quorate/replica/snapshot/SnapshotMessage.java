@@ -27,7 +27,7 @@ public sealed interface SnapshotMessage extends PeerMessage {
      */
     record Needed(long afterIndex) implements SnapshotMessage {}
 
-    /** The response to {@link Needed}: an offer will follow, which takes long for a large state. */
+    /** The response to {@link Needed}: a snapshot is being prepared, which may take long. */
     record Preparing() implements SnapshotMessage {}
 
     /** Offers a snapshot. Repeated until there is a response. */
@@ -77,7 +77,6 @@ public sealed interface SnapshotMessage extends PeerMessage {
         }
     }
 
-    /** The result of a snapshot transfer. */
     enum Outcome {
         /** The receiver durably has everything that the snapshot covers, from whatever source. */
         HELD,

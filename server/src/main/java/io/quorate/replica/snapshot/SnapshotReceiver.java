@@ -116,10 +116,10 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Whether an offer must wait, for disk space or for the current transfer. An older snapshot
-     * always waits; otherwise two slow senders, such as a deposed leader and its successor, would
-     * preempt each other forever. A sender that only repeats its offer still counts as active: it
-     * is alive, but rate-limited by other receivers.
+     * Whether a snapshot offer must wait, for disk space or for the current transfer. An offer
+     * replaces the current transfer only if that transfer's sender has gone silent. A sender that
+     * only repeats its offer is not silent, just rate-limited. An older snapshot never replaces a
+     * newer one, or two slow senders could preempt each other forever.
      */
     private boolean mustWait(long nowNanos, Manifest offered) {
         return switch (phase) {
@@ -238,8 +238,9 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Handles a full disk: deletes the partial snapshot, and keeps the sender waiting. Reporting a
-     * failure would make the sender take new snapshots, which would not fit either.
+     * Handles a full disk: deletes the partial snapshot, and makes offers wait for a while. The
+     * sender is not told of a failure, because it would take a new snapshot, which would not fit
+     * either.
      */
     public void noSpace(long nowNanos, SnapshotResult.NoSpace result) {
         if (phase == Phase.IDLE || !result.snapshot().equals(id)) return;
@@ -352,8 +353,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Deletes a partial snapshot left by a restart or a lost sender, once the log advances without
-     * it. Until then it is kept for the next offer.
+     * Deletes a partly received snapshot, left by a restart or a lost sender, once this node is
+     * catching up from the log instead. Until then the next transfer may reuse its files.
      */
     private void dropLeftovers() {
         if (commitAtStart < 0) commitAtStart = owner.commitIndex();

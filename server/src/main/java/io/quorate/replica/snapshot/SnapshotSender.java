@@ -83,7 +83,7 @@ public final class SnapshotSender {
     private boolean isTaking;
     private boolean hasTakingFailed;
 
-    /** Whether the snapshot that is being taken must not be sent. */
+    /** Whether the state was found corrupt while the current snapshot was being taken. */
     private boolean isTakingCorrupt;
 
     private long takenFromIndex;

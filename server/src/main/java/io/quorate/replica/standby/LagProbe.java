@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Measures a standby replica's lag by the local clock. A linearizable read yields an index that
- * covers every earlier write. The measurement counts once the durable commit index reaches that
- * index, because a promotion keeps only durably committed entries.
+ * Measures a standby replica's lag without comparing clocks across nodes. It notes the local time
+ * and issues a linearizable read, whose index covers every write before that time. Once the commit
+ * index on disk reaches that index, the replica is current as of that time. The disk matters
+ * because a site promotion keeps only durably committed entries.
  */
 final class LagProbe implements ReadCallback {
 

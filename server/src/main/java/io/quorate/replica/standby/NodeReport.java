@@ -29,7 +29,7 @@ public record NodeReport(
         SortedMap<GroupId, Long> revisions) {
 
     /**
-     * The point at which a promotion would cut the node's log of one group.
+     * What a site promotion would keep of this node's log of one group.
      *
      * @param index the last entry that the node has applied
      * @param lagMillis the node has every write older than this; empty if unknown
@@ -65,8 +65,9 @@ public record NodeReport(
     }
 
     /**
-     * This group's prepared share of a cross-group transaction. On commit, its hash is added to the
-     * checksums that this group shares with the other writing groups.
+     * This group's prepared part of a cross-group transaction. If it commits, {@code hash} is added
+     * to the {@link TxnTable#checksums checksum} that this group keeps for each group in {@code
+     * writers}.
      */
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 

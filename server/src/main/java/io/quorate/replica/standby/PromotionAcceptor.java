@@ -57,16 +57,16 @@ final class PromotionAcceptor {
     }
 
     /**
-     * Handles a coordinator's request. Returns no response if this node cannot take part, or its
-     * state is not yet durable or final.
+     * Handles a request from the promotion's coordinator. Returns no response if this node cannot
+     * take part, has yet to store its promise or vote, or is still freezing its logs.
      */
     Optional<StandbyMessage.Reply> respond(long nowNanos, StandbyMessage.Request request) {
         if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isEligible())
             return Optional.empty();
         switch (request) {
             case StandbyMessage.Inspect _ -> {
-                // Stay silent on a full disk: the others would freeze, but this node could not
-                // store a promise.
+                // Do not respond on a full disk. The promotion would go on to freeze the other
+                // nodes, and then stall because this node cannot store its Paxos promise.
                 if (!context.host.hasSpace()) return Optional.empty();
             }
             case StandbyMessage.Freeze freeze ->
@@ -97,8 +97,9 @@ final class PromotionAcceptor {
     }
 
     /**
-     * Whether this node is eligible for a promotion: it hosts all groups, none is corrupt or has
-     * lost entries, and its keyspace directory is replayed.
+     * Whether this node can take part in a site promotion. It must host all groups, without
+     * corruption or lost entries, and must have replayed its log up to the latest keyspace
+     * directory.
      */
     private boolean isEligible() {
         Directory directory = context.first().state().directory();
@@ -128,7 +129,7 @@ final class PromotionAcceptor {
         return new NodeReport(first.directory().sites(), members, cuts, revisions);
     }
 
-    /** Learns a chosen promotion plan. A node that joined later ignores it, and is not fenced. */
+    /** Learns a chosen promotion plan, unless this node joined the cluster after that promotion. */
     void learn(PromotionPlan plan) {
         boolean wasMember =
                 plan.names(context.self) || context.members().find(context.self).isPresent();
@@ -146,8 +147,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // The only voter of a group never steps down as leader, so restart the node: once frozen
-        // for a promotion, it does not campaign after a restart.
+        // A node that is frozen for a promotion must not lead, but a group's only voter never steps
+        // down. So restart such a node: it comes back frozen, and does not campaign.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

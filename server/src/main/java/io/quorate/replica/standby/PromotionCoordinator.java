@@ -21,13 +21,16 @@ import java.util.stream.Stream;
 
 /**
  * Coordinates the promotion of a standby site to primary. It first inspects the site's nodes, which
- * changes nothing. Then it freezes them, and has them choose a plan in one round of Paxos. It
- * repeats its requests until they are answered, and stores nothing: any later coordinator can
- * complete its work.
+ * changes nothing. Then it freezes their logs, and runs one round of Paxos in which they choose
+ * whose logs survive. It repeats its requests until they are answered, and stores nothing: any
+ * later coordinator can complete its work.
  */
 final class PromotionCoordinator {
 
-    /** The timeout of a step, in heartbeat periods. Freezing also waits for the standby timeout. */
+    /**
+     * The timeout of each step of a site promotion, in heartbeat periods. The step that freezes the
+     * nodes gets the standby timeout in addition, for the primary site's leases to expire.
+     */
     private static final int STEP_PERIODS_MAX = 20;
 
     /**
@@ -122,7 +125,8 @@ final class PromotionCoordinator {
     private void advance(long nowNanos) {
         long periodNanos = context.config.periodNanos();
         long waitNanos = current instanceof Freeze ? context.sites().timeoutNanos() : 0;
-        // This node must be in the quorum: its own promise keeps it from reusing a ballot.
+        // The quorum must include this node. Its stored promise is what keeps it from reusing a
+        // ballot after a restart.
         if (!replies.containsKey(context.self) || !reports().isQuorum()) {
             if (nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos)
                 fail(whyNoQuorum());

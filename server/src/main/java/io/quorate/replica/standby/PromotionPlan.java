@@ -32,7 +32,7 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         return members.epoch();
     }
 
-    /** Tells a node that this plan leaves out why it now serves only eventual reads. */
+    /** The message that tells a node excluded by this plan why it serves only eventual reads. */
     String whyFenced() {
         return sources.isEmpty()
                 ? members.ids().first() + " went on as the sole survivor"

@@ -18,12 +18,13 @@ public record PromotionRequest(
     /** Receives the promotion's result. Exactly one method is called, on the event loop. */
     public interface Callback {
 
-        /** The plan is chosen, and its voters restart. After a dry run, nothing has changed. */
+        /** The promotion is decided and the new voters restart, unless it was a dry run. */
         void done(Result result);
 
         /**
          * @param why a sentence for the operator
-         * @param hasFrozen whether nodes may have frozen, so that the request has to be repeated
+         * @param hasFrozen whether nodes may already have frozen their logs. They stay frozen until
+         *     the operator repeats the promotion
          */
         void failed(String why, boolean hasFrozen);
     }

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A node's durable state for site promotions.
+ * A node's durable state for site promotions, each of which is decided by Paxos.
  *
  * @param plan the last chosen plan that the node knows
- * @param isCut whether the node has applied that plan to its journal
- * @param promised its Paxos promise for the next epoch; while it has one, the node is frozen
- * @param vote the plan that it has accepted for the next epoch
+ * @param isCut whether the node has truncated its logs as that plan requires
+ * @param promised its Paxos promise for the next promotion; while it has one, its logs are frozen
+ * @param vote the plan that it has accepted for the next promotion
  */
 public record PromotionState(
         Optional<PromotionPlan> plan,

@@ -28,16 +28,16 @@ final class RelayRouter {
     /** The most batches sent to a node in another site per heartbeat period. */
     private static final int BATCHES_PER_PERIOD = 20;
 
-    /** How many heartbeat periods a relay gets to deliver before its path counts as broken. */
+    /** How many heartbeat periods a relay node may take to forward before it is bypassed. */
     private static final int SILENT_PERIODS_MAX = 2;
 
     /**
-     * How many heartbeat periods a site's relay may be unreachable, while other nodes of that site
-     * respond, before the path through it counts as broken.
+     * How many heartbeat periods a site's relay node may be unreachable, while other nodes of that
+     * site respond, before it is bypassed.
      */
     private static final int UNREACHED_PERIODS_MAX = 20;
 
-    /** For how many heartbeat periods a broken path is avoided. */
+    /** For how many heartbeat periods a relay node is bypassed after it failed to deliver. */
     private static final int AVOIDED_PERIODS = 60;
 
     /** The size at which a batch is sent without further delay. */
@@ -54,7 +54,10 @@ final class RelayRouter {
         long bytes;
         long dueNanos = Long.MIN_VALUE;
 
-        /** Queues a message, or adds the receiver to an equal queued one if order is kept. */
+        /**
+         * Queues a message. If an equal message is already queued for another node, it adds the
+         * receiver to that one instead, unless this would reorder the receiver's messages.
+         */
         void share(GroupId group, NodeId receiver, PeerMessage message) {
             for (Relayed.Item item : latest().reversed()) {
                 if (!item.group().equals(group)) continue;
@@ -104,13 +107,13 @@ final class RelayRouter {
     private final SortedMap<NodeId, Batch> toRelays = new TreeMap<>();
     private final SortedMap<NodeId, Batch> responses = new TreeMap<>();
 
-    /** For each receiver, since when it has not acknowledged the messages relayed to it. */
+    /** For each receiver, the time at which its oldest unacknowledged relayed message was sent. */
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
-    /** For each receiver, since when the relay is known to have its unacknowledged messages. */
+    /** For each receiver, when its unacknowledged messages were known to be at the relay node. */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 
-    /** For each site, the last time that none of its nodes echoed heartbeats in time. */
+    /** For each site, when its link last seemed stalled: no node there acknowledged heartbeats. */
     private final SortedMap<String, Long> stalledNanos = new TreeMap<>();
 
     private final Map<Path, Long> avoidedUntilNanos = new LinkedHashMap<>();
@@ -194,8 +197,9 @@ final class RelayRouter {
     }
 
     /**
-     * Whether the path through a relay has failed. A slow or stalled link between the sites does
-     * not count: other paths share it, and direct ones would send each entry over it several times.
+     * Whether a relay node has failed to deliver to a receiver, and should be bypassed. A slow or
+     * stalled link between the sites does not count: direct messages would use the same link, and
+     * send each entry over it once per receiver.
      */
     private boolean isBroken(long nowNanos, Path path, long sinceNanos) {
         long periodNanos = context.config.periodNanos();

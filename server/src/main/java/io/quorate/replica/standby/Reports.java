@@ -65,7 +65,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
-    /** For each group, the plan keeps all writes older than this; empty if no voter knows. */
+    /** For each group, how many milliseconds of writes the plan may lose; empty if unknown. */
     SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
@@ -92,9 +92,9 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     }
 
     /**
-     * The groups in which a plan would tear a transaction: keep its writes in some groups and lose
-     * them in others. A committed transaction counts as applied where it is prepared, and all other
-     * open transactions count as aborted.
+     * The groups in which a promotion plan would tear a cross-group transaction: keep its writes in
+     * some groups and lose them in others. An open transaction with a commit decision is assumed to
+     * finish in every group that has prepared it. Other open transactions are assumed to abort.
      *
      * @param hasEnded whether a group was deleted
      */

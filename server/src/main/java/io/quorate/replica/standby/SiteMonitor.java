@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
  */
 final class SiteMonitor {
 
-    /** The fraction of a duration from another node's clock that is trusted, to allow for drift. */
+    /** The factor applied to durations measured by another node's clock, to allow for drift. */
     private static final double TRUSTED_SHARE = 0.8;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -52,7 +52,10 @@ final class SiteMonitor {
         grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
     }
 
-    /** Sends a heartbeat. An active node grants a lease with it, except to an earlier epoch. */
+    /**
+     * Sends a heartbeat. It also grants the peer a lease, unless this node is frozen or fenced, or
+     * the peer has missed a site promotion.
+     */
     void send(long nowNanos, NodeId to, long epoch, StandbyMessage.Mode mode) {
         Sites stored = context.host.storedDirectory().sites();
         boolean grants =
@@ -89,7 +92,8 @@ final class SiteMonitor {
         long sentNanos = echo.sent().nanos();
         peer.echoedNanos = Math.max(peer.echoedNanos, sentNanos);
         long leaseEndNanos = sentNanos + (long) (TRUSTED_SHARE * echo.grantNanos());
-        // Ignore a lease from a peer with newer site assignments: the majority may have changed.
+        // Ignore a lease from a peer that knows a newer assignment of nodes to sites. This node's
+        // idea of a site's majority may be out of date.
         if (peer.last.sitesVersion() <= context.sites().version())
             peer.leaseEndNanos = Math.max(peer.leaseEndNanos, leaseEndNanos);
         long echoedNanos = sentNanos + (long) (TRUSTED_SHARE * echo.heldNanos());
@@ -115,7 +119,10 @@ final class SiteMonitor {
         }
     }
 
-    /** This node may serve until its first lease expires; empty without a standby timeout. */
+    /**
+     * The earliest to expire of this node's leases, one from each site. The node may serve until
+     * then. Empty if the standby timeout is off or there is only one site.
+     */
     Optional<Lease> lease() {
         Sites sites = context.sites();
         if (sites.timeoutNanos() == 0 || !sites.areSeveral()) return Optional.empty();
@@ -140,12 +147,12 @@ final class SiteMonitor {
         return nowNanos >= grantEndNanos;
     }
 
-    /** A node's lag in a group: all older writes are on its disk. Empty if unknown. */
+    /** A node's lag in a group: every write older than this is on its disk. Empty if unknown. */
     Optional<Long> lagMillis(long nowNanos, NodeId node, GroupId group) {
         return lagMillis(nowNanos, asOfNanos(node, group));
     }
 
-    /** A site's lag in a group: the lag that holds for every majority, since any may promote it. */
+    /** A site's lag in a group: a majority of its nodes has every write older than this. */
     Optional<Long> lagMillis(long nowNanos, String site, GroupId group) {
         return lagMillis(
                 nowNanos, ofMajority(context.sites(), site, node -> asOfNanos(node, group)));
@@ -169,7 +176,7 @@ final class SiteMonitor {
         return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
     }
 
-    /** Whether no heartbeat has come from a node for the silence timeout, counted from startup. */
+    /** Whether a node's heartbeats are overdue. If none ever came, this node's uptime counts. */
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();
@@ -186,9 +193,9 @@ final class SiteMonitor {
 
     /** Whether a node has persisted this version of the site assignments. */
     boolean hasStored(NodeId node, long version) {
-        // With no sites recorded yet, only this node qualifies. So the first site assignment lists
-        // only this node, and the others store the standby timeout before they count toward a
-        // majority.
+        // While no sites are recorded, return true only for this node, so that the first assignment
+        // of nodes to sites lists it alone. The others are added after they have stored that
+        // assignment, and so know the standby timeout before they count toward a majority.
         if (version == Sites.NONE.version()) return node.equals(context.self);
         if (node.equals(context.self))
             return context.host.storedDirectory().sites().version() >= version;

@@ -25,7 +25,7 @@ final class SiteRecorder {
         this.monitor = monitor;
     }
 
-    /** Whether sites are in use: they are recorded, or a member names one and all support them. */
+    /** Whether the log records sites, or a member is configured with one and all support sites. */
     boolean areSitesUsed() {
         if (!context.sites().equals(Sites.NONE)) return true;
         if (context.first().state().clusterVersion() < ClusterVersion.WITH_SITES) return false;

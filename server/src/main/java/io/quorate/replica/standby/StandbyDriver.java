@@ -44,8 +44,9 @@ public final class StandbyDriver {
     private Optional<PromotionCoordinator> promotion = Optional.empty();
 
     /**
-     * This node's site status in two variants: {@code site} while its lease from the sites is
-     * valid, and {@code expired} afterwards.
+     * This node's site status, precomputed in two variants. {@code site} applies while the node
+     * holds a lease from every site, and {@code expired} once it has lost one and must stop
+     * serving.
      */
     private SiteStatus site;
 
@@ -92,8 +93,8 @@ public final class StandbyDriver {
     }
 
     private void updateSite(long nowNanos) {
-        // Use the announced sites: a new node needs them for its first snapshot, before it has a
-        // log.
+        // Use the sites from the peers' handshakes, not from the log: a new node has no log yet,
+        // but needs the sites to choose the sender of its first snapshot.
         Map<NodeId, String> far = new TreeMap<>(host.announcedSites());
         far.values().removeIf(context.config.site()::equals);
         var neighbours = new TreeSet<>(host.connected());
@@ -132,7 +133,7 @@ public final class StandbyDriver {
         };
     }
 
-    /** Why this node serves only eventual reads, worded to follow its name; empty if not fenced. */
+    /** Why this node serves only eventual reads ("is fenced, because ..."); empty if not fenced. */
     public Optional<String> fence() {
         return site().fence().map(Failure.Fenced::why);
     }
@@ -142,7 +143,7 @@ public final class StandbyDriver {
         return epoch > context.first().state().epoch() && context.sites().areSeveral();
     }
 
-    /** Whether a promotion removed a node, which may still connect to learn that it is fenced. */
+    /** Whether a site promotion removed a node. Such a node may still connect to learn of that. */
     public boolean hasFenced(NodeId node) {
         return acceptor.state().plan().filter(plan -> plan.members().isRemoved(node)).isPresent();
     }
@@ -228,8 +229,9 @@ public final class StandbyDriver {
     }
 
     /**
-     * Whether to accept a peer's messages. After a promotion only nodes of the new epoch count,
-     * because the old site may have members that the plan does not name.
+     * Whether to accept a peer's messages. After a site promotion, the peer must belong to the new
+     * epoch. Blocking only the removed nodes would not do, because the old site may have added
+     * members that the promotion did not know.
      */
     private boolean listensTo(NodeId peer) {
         if (!isActive) return false;
@@ -270,8 +272,8 @@ public final class StandbyDriver {
     }
 
     /**
-     * The status text for a removed standby. Its peers refuse its connections, so it would
-     * otherwise report them as down.
+     * The status text for this node if it was removed from the cluster. Without it, the status
+     * would show all peers as down, because they refuse its connections.
      */
     private Optional<String> removal() {
         return host.isRemoved() && !context.members().voters().contains(context.self)

@@ -22,10 +22,10 @@ public interface StandbyHost {
     /** This node, and the peers with an open connection whose handshake it has accepted. */
     Set<NodeId> connected();
 
-    /** The newest directory that this node has seen. */
+    /** The newest keyspace directory that this node has seen. */
     Directory directory();
 
-    /** The directory that is on this node's disk. */
+    /** The keyspace directory that is on this node's disk. */
     Directory storedDirectory();
 
     /** The sites that peers have announced in their handshakes. */

@@ -25,7 +25,7 @@ public sealed interface StandbyMessage extends PeerMessage {
         FENCED
     }
 
-    /** A time on the clock of one process. */
+    /** A reading of one process's monotonic clock, with the random id of that process. */
     record Stamp(long process, long nanos) {}
 
     /**

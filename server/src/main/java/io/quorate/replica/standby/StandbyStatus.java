@@ -51,7 +51,8 @@ public record StandbyStatus(
     }
 
     /**
-     * @param millis the lag: every majority of the site has all older writes; empty if unknown
+     * @param millis the site's replication lag: a majority of its nodes has every write older than
+     *     this; empty if unknown
      */
     public record Lag(GroupId group, String keyspace, Optional<Long> millis) {}
 
@@ -65,8 +66,8 @@ public record StandbyStatus(
     }
 
     /**
-     * Why the cluster would stop serving without these nodes: a site would lose the majority that
-     * the standby timeout requires. Empty if it would go on.
+     * Why the cluster would stop serving if these nodes stopped; empty if it would go on. With a
+     * standby timeout, serving requires a live majority in every site.
      */
     public Optional<String> whyStopsWithout(Set<NodeId> stopped) {
         if (timeoutNanos == 0 || sites.size() < 2) return Optional.empty();

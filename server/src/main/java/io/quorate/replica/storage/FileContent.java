@@ -15,7 +15,6 @@ final class FileContent {
 
     private FileContent() {}
 
-    /** The hash of a file's content. */
     static Bytes hash(DiskFile file) throws IOException {
         var hash = new ContentHash();
         ByteBuffer buffer = bufferFor(file);
@@ -27,7 +26,6 @@ final class FileContent {
         return hash.finish();
     }
 
-    /** Copies a file. */
     static void copy(Disk disk, String from, String to) throws IOException {
         try (DiskFile source = disk.open(from);
                 DiskFile copy = disk.create(to, 0)) {

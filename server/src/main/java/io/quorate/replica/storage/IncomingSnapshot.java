@@ -65,7 +65,7 @@ final class IncomingSnapshot {
         }
     }
 
-    /** A file's temporary name, its hash, which it keeps until all files have arrived. */
+    /** A received file's temporary name, its content hash, used until all files have arrived. */
     static String name(SnapshotFile file) {
         return ContentHash.hex(file.hash());
     }
@@ -143,15 +143,14 @@ final class IncomingSnapshot {
         return true;
     }
 
-    /** Whether all files have arrived. */
     boolean isComplete() {
         return manifest.files().stream().allMatch(file -> present.contains(name(file)));
     }
 
     /**
-     * Durably links or copies the files to their database names. The hash names stay until {@link
-     * #removeHashNames}, because the database rewrites some files when it opens, and a restart
-     * during verification needs the originals.
+     * Durably links or copies the received files to the names that the database expects. The
+     * originals, named by their hashes, stay until {@link #removeHashNames}: the database rewrites
+     * some files when it opens, so a restart during verification must start from the originals.
      */
     void assemble(StateDisk disk, StoreFactory stores, String directoryName) throws IOException {
         for (SnapshotFile file : manifest.files()) {

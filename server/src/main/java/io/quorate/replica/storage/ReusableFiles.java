@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds files of an incoming snapshot that the live state already has. Two states of one group
- * share most files, but under other names. So every file whose size matches a missing one is read
- * and hashed.
+ * Finds files of an incoming snapshot that the live state already has. Two replicas of a group may
+ * have many identical files under different names. So every local file whose size matches a missing
+ * one is read and hashed.
  */
 final class ReusableFiles {
 
@@ -42,8 +42,8 @@ final class ReusableFiles {
             throws IOException {
         for (Disk.Name found : disk.directory(live).list()) {
             if (missing.isEmpty()) return;
-            // The database may delete the file at any time, so it gets a hard link before
-            // anything is checked.
+            // Hard-link the file before checking it, because the database may delete it at any
+            // time.
             boolean isLinked =
                     found.isFile()
                             && stores.isImmutable(found.name())

@@ -80,8 +80,9 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
-     * Deletes what an interrupted first start may have left of a database. If there is no table, it
-     * has never held a row, and some of its other files may be missing.
+     * Deletes a half-created database that an interrupted first start may have left. A database
+     * without any table (SST) file has never stored a row, and may lack files that it needs to
+     * open.
      */
     private static void deleteUninitialized(StateDisk disk, StoreFactory stores, String directory)
             throws IOException {

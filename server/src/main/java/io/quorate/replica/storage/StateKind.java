@@ -54,7 +54,8 @@ public enum StateKind {
             return RingStore.durable(store);
         }
 
-        // Report at least index 1: an empty ring is backed up too, and a manifest needs an entry.
+        // Report at least index 1, even for an empty keyspace: it is backed up too, and a snapshot
+        // manifest with index 0 is invalid.
         @Override
         Summary summary(Store store) {
             long index = Math.max(1, RingStore.applied(store).index());

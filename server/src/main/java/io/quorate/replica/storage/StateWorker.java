@@ -36,18 +36,15 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         NONE
     }
 
-    /** One unit of disk work. */
     public interface Task {
         /** Does the work. If it throws, this node stops. */
         void run() throws IOException;
     }
 
-    /** Disk work that has a result. */
     private interface Work<T> {
         T run() throws IOException;
     }
 
-    /** Runs the tasks. */
     public interface TaskRunner {
 
         /** Queues a task, which runs after all earlier ones. */

@@ -25,12 +25,12 @@ import java.util.stream.Stream;
  * Queues writes at the leader until their keys are unlocked. Safety does not depend on this,
  * because the state machine refuses writes to locked keys anyway.
  *
- * <p>A write that takes locks also waits behind earlier writes and read barriers on its keys, so
- * that none starves. This cannot deadlock: those wait only for transactions that hold locks in this
- * group, which in turn wait only for higher-numbered groups.
+ * <p>A write that takes locks also waits behind earlier writes and blocked reads of its keys, so
+ * that those do not starve. This cannot deadlock: they wait only for transactions that hold locks
+ * in this group, which in turn wait only for higher-numbered groups.
  *
  * <p>A write waits only briefly, so that its caller learns why it failed. If shared locks blocked
- * it, it keeps its place in the queue for its retry, because shared locks can overlap forever.
+ * it, its retry keeps its place in the queue. Otherwise overlapping shared locks could starve it.
  */
 public final class LockWaitQueue {
 
@@ -46,11 +46,16 @@ public final class LockWaitQueue {
      */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
 
-    /** How long a refused write keeps its place: longer than a client pauses between attempts. */
+    /**
+     * How long a write that timed out on a lock keeps its place in the queue for its retry. This is
+     * longer than a client pauses between attempts.
+     */
     static final long PLACE_NANOS = 1_500_000_000;
 
     /**
-     * @param write empty for a read barrier
+     * A waiting write, or a blocked read that holds back new locks on its keys.
+     *
+     * @param write empty for a read
      */
     private record Waiting(Optional<ReplicaInput.Write> write, Footprint keys, long untilNanos) {
 

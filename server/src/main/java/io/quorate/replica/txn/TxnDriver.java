@@ -50,7 +50,7 @@ public final class TxnDriver {
     /** How much memory the transactions of all groups may take before new ones are refused. */
     private static final long OPEN_BYTES_MAX = 16 << 20;
 
-    /** Each transaction is charged at least this much, which caps open ones at 2,048. */
+    /** The least memory counted per transaction, so that at most 2,048 fit the memory limit. */
     private static final long TXN_BYTES_MIN = 8 << 10;
 
     /** The most bytes of transaction results that one run of the driver reads from the store. */
@@ -77,7 +77,7 @@ public final class TxnDriver {
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /** The steps that have ended since the last tick. They are not retried before the next. */
+        /** The steps applied or failed since the last tick. Any retry waits for the next tick. */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -227,8 +227,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Removes transactions one tick after they complete, so that a former leader, where the caller
-     * may still wait, has time to respond.
+     * Removes transactions one timer tick after they complete. The caller may be waiting on a
+     * former leader, which needs that time to read the result and respond.
      */
     private void close(Group group) {
         Set<TxnId> earlier = group.complete;
@@ -253,7 +253,7 @@ public final class TxnDriver {
         host.post(step.group(), new ReplicaInput.TxnStep(write));
     }
 
-    /** Responds to the callers of complete transactions. Returns whether all were answered. */
+    /** Responds to the callers of complete transactions; false if the read limit was reached. */
     private boolean respond(long nowNanos) {
         for (int left = callers.size(); left > 0; left--) {
             Caller caller = callers.remove();
@@ -345,7 +345,7 @@ public final class TxnDriver {
                 age(nowNanos, id));
     }
 
-    /** The callback of a transaction's first entry, which makes the caller wait for the rest. */
+    /** The callback of a transaction's first log entry. The caller then awaits completion. */
     private final class Beginning implements WriteCallback {
 
         private final Group group;

@@ -79,8 +79,9 @@ final class TxnPlanner {
                 case PartState.Refused(Outcome response) -> {
                     return decide(txn, new Decision.Abort(response));
                 }
-                // A participant has applied the transaction, which proves a commit. This node's
-                // replica of the coordinator lags, or a recovery lost the decision.
+                // A participant has already applied the transaction, so the decision was to commit.
+                // The decision is missing here because this node's replica of the coordinator group
+                // lags, or a disaster recovery lost it.
                 case PartState.Finished _ -> {
                     return decide(txn, Decision.COMMIT);
                 }
@@ -124,9 +125,9 @@ final class TxnPlanner {
     }
 
     /**
-     * Whether a group has applied its share of a transaction. Also true if the group has already
-     * forgotten the transaction or was deleted, because both happen only after the coordinator has
-     * closed the transaction.
+     * Whether a participating group has applied its part of a transaction. Also true if the group
+     * has since dropped its record of the transaction or was deleted: both happen only after the
+     * transaction is complete.
      */
     private boolean hasFinished(GroupId group, TxnId id) {
         return part(group, id).filter(PartState.Finished.class::isInstance).isPresent()
@@ -179,12 +180,12 @@ final class TxnPlanner {
     }
 
     /**
-     * The log entries that remove a participant's parts (its shares) of closed transactions, one
-     * entry for each coordinator. A participant never aborts by itself, however long it hears
-     * nothing.
+     * The log entries that make a participant drop its records of transactions that their
+     * coordinators have closed, one entry per coordinator. A participant never aborts by itself,
+     * however long it hears nothing.
      *
-     * @param worthIt selects the parts that justify an entry, which then removes the other parts
-     *     too
+     * @param worthIt selects the records that are worth a log entry. That entry also drops the
+     *     records of the same coordinator's other closed transactions
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();
@@ -201,7 +202,10 @@ final class TxnPlanner {
         return List.copyOf(steps.values());
     }
 
-    /** Once its coordinator has closed a transaction: the ones still open with a participant. */
+    /**
+     * The transactions that the coordinator of {@code id} still has open with a participant; empty
+     * unless the coordinator is known to have closed {@code id}.
+     */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);
         Optional<TxnTable> table = states.apply(id.coordinator()).map(KeyValueMachine::txns);

@@ -1,7 +1,8 @@
 /**
- * Drives two-phase commit. Every node hosts every group, so the groups exchange no messages for it:
- * a group's leader reads the other groups' votes and decisions from its own node's replicas, and
- * proposes the next step. An applied state may be stale, but is never wrong.
+ * Drives two-phase commit across consensus groups. Every node hosts every group, so the groups
+ * exchange no messages for it. A group's leader reads the other groups' votes and decisions from
+ * its own node's replicas, and proposes the next step. Those replicas may lag, but show only
+ * committed votes and decisions.
  *
  * <p>This package must not know the engines, nor its callers.
  *

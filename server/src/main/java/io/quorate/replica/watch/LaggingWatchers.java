@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * The lagging watches that wait for a page of changes from the store. It picks the watches that
- * share the next page, starting with the one furthest behind, so that it catches up with the others
- * and they continue together.
+ * The lagging watches that wait for a page of changes from the store. One page can serve several
+ * watches. The next page starts at the watch that is furthest behind, so that it catches up with
+ * the others and can then share their pages.
  */
 final class LaggingWatchers {
 

@@ -7,8 +7,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides when watches get a progress notification. Every message postpones the next notification,
- * but the deadline is rechecked only when it fires, so a busy watch costs nothing here.
+ * Decides when watches get a progress notification. Every message to a watch postpones its
+ * notification. The timer is not moved then, only checked when it fires, so a busy watch costs
+ * nothing here.
  */
 final class ProgressNotifier {
 
@@ -24,7 +25,6 @@ final class ProgressNotifier {
         checkWhenDue(watcher);
     }
 
-    /** Removes a watch that has ended. */
     void remove(Watcher watcher) {
         checks.remove(new Check(watcher.progressCheckNanos, watcher));
     }

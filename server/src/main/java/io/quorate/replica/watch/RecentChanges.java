@@ -5,8 +5,8 @@ import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.row.ChangeId;
 
 /**
- * A ring buffer of the most recent changes without a gap, as many as fit into a number of bytes.
- * All watches read the same ones, so each change is in memory once. Owned by the loop.
+ * A ring buffer of the latest consecutive changes, limited in bytes. All watches read from it, so
+ * each change is in memory only once. Owned by the event loop.
  */
 final class RecentChanges {
 
@@ -47,7 +47,7 @@ final class RecentChanges {
         while (bytes > bytesMax) drop();
     }
 
-    /** Drops the oldest changes while all groups together keep too many. */
+    /** Drops the oldest changes while all groups' buffers together exceed the node's limit. */
     void shrinkToShare() {
         share.hold(bytes());
         long allowed = share.retainLimit();

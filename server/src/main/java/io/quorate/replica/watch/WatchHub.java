@@ -150,8 +150,9 @@ public final class WatchHub {
     }
 
     /**
-     * Authorizes the watches again after a permission change, which always ends its apply batch. A
-     * watch that is no longer allowed gets all events up to that revision, and then ends.
+     * Checks the watches' permissions again after a permission change. Such a change is always the
+     * last entry of its apply batch, so it took effect at the current revision. A watch that is no
+     * longer allowed gets all events up to that revision, and then ends.
      */
     private void authorizeWatches() {
         if (state.accounts().version() == rightsVersion) return;
@@ -318,8 +319,8 @@ public final class WatchHub {
     }
 
     /**
-     * Sets what a watch waits for. Only watches that wait for changes are in the index, so a batch
-     * matches each at most once.
+     * Sets what a watch waits for. Only watches that wait for new changes stay in the key index, so
+     * a watch that has been woken is not matched again by later changes.
      */
     private void await(Watcher watcher, WaitState what) {
         if (watcher.waits == WaitState.FOR_CHANGES) index.remove(watcher);
@@ -414,7 +415,8 @@ public final class WatchHub {
     }
 
     private void handlePage(Watcher watcher, FeedPage page) {
-        // Watches may share a sink, and an earlier watch's page may have filled it.
+        // Check the sink again: several watches may share it, and events just sent to another one
+        // may have filled it.
         if (!page.events().isEmpty() && !watcher.sink.isReady()) {
             watcher.waits = WaitState.FOR_ITS_SINK;
             return;
@@ -431,8 +433,8 @@ public final class WatchHub {
         }
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
-        // The watch is still behind the buffer. Queue it directly for a store read, so that it
-        // keeps sharing pages with the same watches.
+        // The watch still needs changes older than the in-memory buffer. Queue it for the next
+        // store read right away, so that it keeps sharing reads with the same watches.
         else if (!recent.covers(watcher.next)) await(watcher, WaitState.FOR_A_READ);
         else queue(watcher);
     }

@@ -23,7 +23,10 @@ final class Watcher {
         FOR_NOTHING
     }
 
-    /** For every this many bytes in its key range, a watch counts once more against the limit. */
+    /**
+     * A watch with long keys counts as several against the node's limit on watches: one more for
+     * every this many bytes in its start and end keys.
+     */
     private static final int BYTES_PER_WEIGHT = 2 << 10;
 
     final long id;
@@ -34,7 +37,7 @@ final class Watcher {
     /** The id of the watched keyspace. */
     final int keyspace;
 
-    /** The first change that the watch has neither got nor skipped, if there is one. */
+    /** The position of the next change to examine for this watch; that change may not exist yet. */
     ChangeId next;
 
     WaitState waits = WaitState.FOR_ITS_TURN;

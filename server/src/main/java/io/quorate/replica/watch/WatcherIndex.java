@@ -47,12 +47,12 @@ final class WatcherIndex {
         return found;
     }
 
-    /** Roughly how many comparisons all lookups took: the cost that watches add to applying. */
+    /** Roughly how many comparisons all lookups have made, as a measure of their CPU cost. */
     long work() {
         return ofAll.work() + ofPuts.work() + ofDeletes.work();
     }
 
-    /** The watches of one kind of changes. */
+    /** The watches that want the same event types: puts, deletes, or both. */
     private static final class Index {
 
         private final Map<Bytes, Set<Watcher>> ofKeys = new LinkedHashMap<>();
