@@ -45,6 +45,9 @@ final class ClusterRun {
     /** Long enough for transactions to time out. A cluster without a quorum has none to check. */
     private static final long TXN_CHAOS_NANOS_MAX = 6_000_000_000L;
 
+    /** Long enough for values to expire, and for an alteration to take its steps. */
+    private static final long RING_CHAOS_NANOS = 12_000_000_000L;
+
     /** How many nodes may be set up in a run beside the first members. */
     private static final int NEWCOMERS_MAX = 6;
 
@@ -109,7 +112,8 @@ final class ClusterRun {
     void live() {
         world.event("swarm", Trace.NOBODY, world.swarm().size(), world.swarm());
         for (SimulatedHost host : cluster.hosts()) host.start();
-        if (!plan.hasTxns() || world.randomness().of("usual clients").nextInt(4) == 0)
+        boolean hasOwnClients = plan.hasTxns() || plan.hasRingFeatures();
+        if (!hasOwnClients || world.randomness().of("usual clients").nextInt(4) == 0)
             groups.first().begin(cluster);
         if (world.swarm().hasGroups()) beginGroups();
         if (plan.hasUsers()) new UserWorkload(groups, cluster, healer).begin();
@@ -187,6 +191,7 @@ final class ClusterRun {
 
     private boolean isChaosOver() {
         long now = world.nowNanos();
+        if (plan.hasRingFeatures()) return now >= RING_CHAOS_NANOS;
         if (now < world.swarm().chaosNanosMin()) return false;
         return begun() >= world.swarm().operationsMin()
                 || now

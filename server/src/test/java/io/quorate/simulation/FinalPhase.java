@@ -78,7 +78,8 @@ final class FinalPhase {
         }
         switch (world.swarm().diskLosses()) {
             case SURVIVABLE -> {
-                if (random.nextInt(RUNS_PER_SOLE_SURVIVOR) > 0) checkLiveness();
+                if (groups.haveRingFeatures() || random.nextInt(RUNS_PER_SOLE_SURVIVOR) > 0)
+                    checkLiveness();
                 else new SoleSurvivorPhase(groups, cluster).run();
             }
             case UNBOUNDED -> checkSafety();

@@ -26,6 +26,7 @@ final class NightlyCampaign {
     private static final long SEED = Long.getLong("quorate.seed", 1);
     private static final int SEEDS = 10_000;
     private static final int SEEDS_WITH_USERS = 2_000;
+    private static final int SEEDS_WITH_RING_FEATURES = 2_000;
     private static final List<EngineKind> BOTH = List.of(EngineKind.values());
 
     /** So many seeds under each engine, a stride apart. */
@@ -59,6 +60,12 @@ final class NightlyCampaign {
     @Test
     void sites() throws IOException {
         run("sites", from(RunPlan.STANDBY_SEEDS_FROM), Situation.ofSites());
+    }
+
+    @Test
+    void rings() throws IOException {
+        var seeds = new Seeds(BOTH, RunPlan.RING_SEEDS_FROM + SEED, 1, SEEDS_WITH_RING_FEATURES);
+        run("rings", seeds, Situation.ofRingFeatures());
     }
 
     private static Seeds from(long first) {

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  */
 record ProgressWaiter(SimulatedGroup group, SimulatedCluster cluster) {
 
-    private static final long NANOS_MAX = 60_000_000_000L;
+    static final long NANOS_MAX = 60_000_000_000L;
 
     /** Whether all is well is looked at no more often than this, in events. */
     private static final int EVENTS_BETWEEN_CHECKS = 32;

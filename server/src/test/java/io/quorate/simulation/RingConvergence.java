@@ -23,10 +23,16 @@ final class RingConvergence {
     /** Twice the time after which a ring that has its data gives up a silent holder by itself. */
     private static final long OVERRULE_NANOS = 10_000_000_000L;
 
+    /** Two of a replica's longest sleeps, of a minute each, on a clock at half speed. */
+    private static final long CLEANUP_NANOS_MAX = 240_000_000_000L;
+
+    private static final long ALTER_AGAIN_NANOS = 1_000_000_000;
+
     private final SimulatedRing ring;
     private final CheckedRing checks;
     private final SimulatedCluster cluster;
     private final ProgressWaiter waiter;
+    private final RetryTimer alterations;
     private long overruleNanos;
 
     RingConvergence(SimulatedRing ring, SimulatedGroup first, SimulatedCluster cluster) {
@@ -34,6 +40,7 @@ final class RingConvergence {
         this.cluster = cluster;
         checks = ring.checks();
         waiter = new ProgressWaiter(first, cluster);
+        alterations = new RetryTimer(ring.world(), ALTER_AGAIN_NANOS);
     }
 
     private int majority() {
@@ -42,7 +49,8 @@ final class RingConvergence {
 
     /** While most replicas are healed and serve, the healed nodes read and write. */
     void requireProgress(List<SimulatedHost> healed) {
-        if (!hasQuorum(healed)) return;
+        // During an alteration, a majority of the replicas may be no quorum.
+        if (checks.hasFeatures() || !hasQuorum(healed)) return;
         BooleanSupplier isDone = ring.probe(cluster, healed, majority(), () -> hasQuorum(healed));
         until("a quorum that reads and writes", () -> isDone.getAsBoolean() || !hasQuorum(healed));
         if (isDone.getAsBoolean()) ring.world().hit(Situation.RING_SERVED_IN_A_PARTITION);
@@ -61,6 +69,10 @@ final class RingConvergence {
     void requireConverged() {
         until("callers whose calls end", ring::areCallersIdle);
         overruleNanos = ring.world().nowNanos() + OVERRULE_NANOS;
+        if (checks.hasFeatures()) {
+            requireFeatures();
+            return;
+        }
         until("equal replicas on the voters", this::hasSettled);
         if (ring.hasEnded()) return;
         checks.requireConverged();
@@ -72,6 +84,26 @@ final class RingConvergence {
         if (checks.ring().seats().size() > copies)
             ring.world().hit(Situation.RING_FOLLOWED_A_REMOVAL);
         if (replicas.size() < copies) ring.world().hit(Situation.RING_SHRANK);
+    }
+
+    /** The ring ends its alteration and cleans up. It is checked before and after a repair. */
+    private void requireFeatures() {
+        ring.connect(cluster);
+        checks.setLateClock();
+        until("equal replicas that have cleaned up", this::hasCleanedUp, CLEANUP_NANOS_MAX);
+        checks.requireConverged();
+        checks.requireAlteredAndRepaired();
+        until("equal replicas after a repair", this::hasCleanedUp, CLEANUP_NANOS_MAX);
+        checks.requireConverged();
+        if (checks.ring().isAltered()) ring.world().hit(Situation.RING_ALTERED);
+        if (checks.expiries() > 0) ring.world().hit(Situation.RING_VALUE_EXPIRED);
+    }
+
+    /** An alteration to more copies than voters waits, until the operator asks for another. */
+    private boolean hasCleanedUp() {
+        int copies = checks.ring().target().map(its -> its.settings().copies()).orElse(0);
+        if (copies > checks.members.size() && alterations.tryAcquire()) ring.alter(cluster);
+        return hasSettled() && checks.hasCleanedUp();
     }
 
     /** A ring that has lost all complete replicas waits until the operator gives them up. */
@@ -96,7 +128,8 @@ final class RingConvergence {
         Members members = ring.world().invariants().memberships().committedMembers();
         Ring now = checks.ring();
         if (now.target().isPresent()) return false;
-        if (now.isAltered()) ring.world().hit(Situation.RING_MOVED_TO_ANOTHER_SITE);
+        if (now.isAltered() && !checks.hasFeatures())
+            ring.world().hit(Situation.RING_MOVED_TO_ANOTHER_SITE);
         return members.voters().containsAll(now.replicas())
                 || now.replicas().containsAll(members.voters());
     }
@@ -106,9 +139,15 @@ final class RingConvergence {
     }
 
     private void until(String what, BooleanSupplier isSo) {
+        until(what, isSo, ProgressWaiter.NANOS_MAX);
+    }
+
+    private void until(String what, BooleanSupplier isSo, long nanosMax) {
         try {
             waiter.until(
-                    what + " in ring " + ring.id(), () -> ring.hasEnded() || isSo.getAsBoolean());
+                    what + " in ring " + ring.id(),
+                    () -> ring.hasEnded() || isSo.getAsBoolean(),
+                    nanosMax);
         } catch (InvariantViolation broken) {
             throw new InvariantViolation(broken.getMessage() + statuses(), broken);
         }

@@ -21,6 +21,8 @@ import java.util.SplittableRandom;
  *     groups
  * @param hasTxns whether transactions span groups. Such a run has three to five groups, and no ring
  * @param hasCaches whether clients read through caches. Such a run has one group
+ * @param hasRingFeatures whether rings are altered, and have times to live, counters and sets. Such
+ *     a run has up to three rings beside group 1, and no restore
  * @param standby the sites of the nodes, if there are two
  */
 public record RunPlan(
@@ -33,6 +35,7 @@ public record RunPlan(
         boolean hasUsers,
         boolean hasTxns,
         boolean hasCaches,
+        boolean hasRingFeatures,
         Optional<StandbyPlan> standby) {
 
     /** The first seed with transactions across groups. */
@@ -43,6 +46,9 @@ public record RunPlan(
 
     /** The first seed with two sites. Some of those have transactions across groups. */
     public static final long STANDBY_SEEDS_FROM = 3 * TXN_SEEDS_FROM;
+
+    /** The first seed whose rings have all features. It has one site. */
+    public static final long RING_SEEDS_FROM = 4 * TXN_SEEDS_FROM;
 
     private static final int OPERATIONS_MIN = 500;
 
@@ -57,6 +63,7 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
+        if (seed >= RING_SEEDS_FROM) return withRingFeatures(engine, randomness);
         if (seed >= STANDBY_SEEDS_FROM) return withSites(engine, randomness);
         boolean hasUsers = seed < 0;
         boolean hasCaches = seed >= CACHE_SEEDS_FROM;
@@ -85,6 +92,7 @@ public record RunPlan(
                 hasUsers,
                 hasTxns,
                 hasCaches,
+                false,
                 Optional.empty());
     }
 
@@ -109,7 +117,26 @@ public record RunPlan(
                 false,
                 hasTxns,
                 false,
+                false,
                 Optional.of(standby));
+    }
+
+    private static RunPlan withRingFeatures(EngineKind engine, Randomness randomness) {
+        SplittableRandom random = randomness.of("plan");
+        SwarmConfig swarm =
+                SwarmConfig.draw(randomness.of("swarm"), random.nextInt(3, 5), TXN_OPERATIONS_MIN);
+        return new RunPlan(
+                engine,
+                randomness,
+                swarm,
+                SuspendFaults.Kind.draw(random, swarm),
+                OptionalInt.empty(),
+                Set.of(),
+                false,
+                false,
+                false,
+                true,
+                Optional.empty());
     }
 
     /** The restored cluster has the same settings and kinds of faults, but other luck. */
@@ -125,6 +152,7 @@ public record RunPlan(
                 hasUsers,
                 hasTxns,
                 hasCaches,
+                hasRingFeatures,
                 standby);
     }
 
@@ -140,6 +168,7 @@ public record RunPlan(
                 hasUsers,
                 hasTxns,
                 hasCaches,
+                hasRingFeatures,
                 standby);
     }
 
@@ -155,6 +184,7 @@ public record RunPlan(
                 hasUsers,
                 hasTxns,
                 hasCaches,
+                hasRingFeatures,
                 standby);
     }
 

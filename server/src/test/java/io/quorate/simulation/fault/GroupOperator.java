@@ -64,14 +64,17 @@ public final class GroupOperator {
         if (known + 1 < EVER_MAX) {
             if (locations.size() + 1 < world.swarm().groups())
                 cluster.leader().ifPresent(this::create);
-            if (!locations.isEmpty() && random.nextInt(TICKS_PER_DELETE) == 0)
+            if (!locations.isEmpty()
+                    && !groups.haveRingFeatures()
+                    && random.nextInt(TICKS_PER_DELETE) == 0)
                 delete(locations.get(random.nextInt(locations.size())));
         }
         begin();
     }
 
     private void addClients(KeyspaceLocation home) {
-        if (random.nextInt(4) < (groups.haveTxns() ? 3 : 1)) world.hit(Situation.GROUP_WAS_QUIET);
+        boolean isQuiet = random.nextInt(4) < (groups.haveTxns() ? 3 : 1);
+        if (isQuiet && !groups.haveRingFeatures()) world.hit(Situation.GROUP_WAS_QUIET);
         else if (home.ring().isEmpty()) groups.of(home.group()).begin(cluster);
         else groups.ring(home.group()).begin(cluster, healer);
     }
@@ -85,7 +88,7 @@ public final class GroupOperator {
         int version = leader.replica(GroupId.FIRST).orElseThrow().state().clusterVersion();
         if (members.isChanging() || version < ClusterVersion.WITH_GROUPS) return;
         String name = "home" + random.nextInt(world.swarm().groups() - 1);
-        boolean isRing = random.nextInt(5) < 2 && !groups.haveTxns();
+        boolean isRing = groups.haveRingFeatures() || (random.nextInt(5) < 2 && !groups.haveTxns());
         var keyspace =
                 new Command.CreateKeyspace(
                         name,
@@ -107,15 +110,20 @@ public final class GroupOperator {
         int most = Math.min(RingSettings.COPIES_MAX, members.voters().size());
         int copies = Math.min(most, List.of(1, 2, 3, 3, 3, most, most).get(random.nextInt(7)));
         int majority = RingSettings.majority(copies);
-        var conflict =
-                random.nextInt(3) == 0
-                        ? RingSettings.Conflict.LAST_WRITER_WINS
-                        : RingSettings.Conflict.SIBLINGS;
+        RingSettings.Conflict conflict = anyConflictRule();
         byte[] secret = new byte[Ring.SECRET_BYTES];
         random.nextBytes(secret);
         var settings = new RingSettings(copies, majority, majority, conflict);
         return new Route.OnRing(
                 Ring.create(settings, Bytes.wrap(secret), members.voters(), Zones.NONE));
+    }
+
+    private RingSettings.Conflict anyConflictRule() {
+        RingSettings.Conflict[] all = RingSettings.Conflict.values();
+        if (groups.haveRingFeatures()) return all[random.nextInt(all.length)];
+        return random.nextInt(3) == 0
+                ? RingSettings.Conflict.LAST_WRITER_WINS
+                : RingSettings.Conflict.SIBLINGS;
     }
 
     /** The keyspace of a group ends in its own log, and that of a ring in the directory. */

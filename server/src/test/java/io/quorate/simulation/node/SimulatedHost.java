@@ -149,6 +149,11 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
         return isPaused;
     }
 
+    /** Whether a ping from that host would get its answer now. */
+    public boolean answers(int asker) {
+        return !isPaused && !network.isCut(index, asker);
+    }
+
     /** Whether it was ever started. */
     public boolean wasSetUp() {
         return incarnation > 0;

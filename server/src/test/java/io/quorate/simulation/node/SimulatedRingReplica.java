@@ -4,7 +4,6 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingMemory;
-import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.JournalRecord;
@@ -71,7 +70,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
                         this,
                         states,
                         change -> rings.requestChange(ring.id(), change),
-                        () -> RingValues.exactTime(node.wallMillis()),
+                        node.measureClocks(this::isProcessAlive),
                         host::pausedNanos,
                         note -> world.event("notes", host.index(), note.hashCode(), note));
         long seed = world.randomness().of("ring", host.index() * 1_000 + host.life()).nextLong();
@@ -87,7 +86,11 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
                         memory,
                         cache,
                         seed);
-        node.opened(shelf.live(), replica);
+        node.opened(host, shelf.live(), replica);
+    }
+
+    private boolean isProcessAlive() {
+        return host.process().filter(process::equals).isPresent();
     }
 
     RingReplica replica() {

@@ -70,6 +70,11 @@ public final class SimulatedGroups {
         return stage.plan().hasTxns();
     }
 
+    /** Whether all beside group 1 are rings with alterations, times to live and data types. */
+    public boolean haveRingFeatures() {
+        return stage.plan().hasRingFeatures();
+    }
+
     public SimulatedGroup first() {
         return all.getFirst();
     }

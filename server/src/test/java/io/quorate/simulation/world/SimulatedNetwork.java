@@ -67,6 +67,11 @@ public final class SimulatedNetwork {
         return links[from][to];
     }
 
+    /** Whether a link between two nodes is cut, in either direction. */
+    public boolean isCut(int one, int other) {
+        return link(one, other).isCut() || link(other, one).isCut();
+    }
+
     private SimulatedLink made(int from, int to) {
         SplittableRandom random = randomness.of("link", from * links.length + to);
         var ends = new SimulatedLink.Ends(from, to, receivers.get(from), receivers.get(to));
@@ -86,7 +91,8 @@ public final class SimulatedNetwork {
                 GREETING_NANOS,
                 () -> {
                     boolean isThere = receivers.get(to).isUp() && caller.isUp();
-                    boolean isCut = link(from, to).isCut() || link(to, from).isCut();
+                    // Ask in any case: that makes the links, and recorded seeds depend on it.
+                    boolean isCut = isCut(from, to);
                     if (!isThere || isCut || caller.life() != life) return;
                     response.accept(receivers.get(to).takes(from, caller.incarnation()));
                 });

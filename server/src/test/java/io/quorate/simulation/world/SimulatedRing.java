@@ -7,7 +7,9 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.engine.GroupId;
@@ -30,6 +32,7 @@ import io.quorate.simulation.node.SimulatedHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -70,6 +73,7 @@ public final class SimulatedRing {
         for (NodeId id : stage.ids()) nodes.add(new Node(id, nodes.size()));
         nodes.forEach(checks::add);
         follow();
+        if (stage.plan().hasRingFeatures()) checks.enableFeatures();
         world.hit(Situation.RING_MADE);
     }
 
@@ -125,7 +129,19 @@ public final class SimulatedRing {
     /** Lets clients come while the faults last. Without this the ring is quiet. */
     public void begin(SimulatedCluster cluster, FaultHealer healer) {
         connect(cluster);
-        checks.startClients(() -> !healer.areFaultsOver() && !hasEnded, _ -> {});
+        BooleanSupplier goesOn = () -> !healer.areFaultsOver() && !hasEnded;
+        checks.startClients(goesOn, _ -> {});
+        if (checks.hasFeatures()) checks.startAlterations(goesOn, () -> alter(cluster));
+    }
+
+    /** The operator asks group 1's leader for other quorums and replicas. That may get lost. */
+    public void alter(SimulatedCluster cluster) {
+        var same = OptionalLong.empty();
+        var limits =
+                new Command.AlterKeyspace(
+                        keyspace(), new KeyspaceLimits.Alteration(same, same, same));
+        var alter = new Command.AlterRing(limits, Optional.of(checks.anyTarget()));
+        cluster.leader().ifPresent(leader -> leader.propose(GroupId.FIRST, alter, () -> {}));
     }
 
     /** Begins to call some nodes, and says whether a quorum was both written and read. */
@@ -145,7 +161,8 @@ public final class SimulatedRing {
         }
     }
 
-    private void connect(SimulatedCluster cluster) {
+    /** Gives its clients new connections to the nodes. */
+    public void connect(SimulatedCluster cluster) {
         client = Optional.of(cluster.client(world, CLIENTS_FROM + id().value()));
     }
 
@@ -159,6 +176,7 @@ public final class SimulatedRing {
     public final class Node extends RingMember {
 
         private final int index;
+        private Optional<SimulatedHost> host = Optional.empty();
         private Store store = new MemoryStore();
         private Optional<RingReplica> resident = Optional.empty();
 
@@ -167,7 +185,8 @@ public final class SimulatedRing {
             this.index = index;
         }
 
-        public void opened(Store live, RingReplica running) {
+        public void opened(SimulatedHost at, Store live, RingReplica running) {
+            host = Optional.of(at);
             store = live;
             resident = Optional.of(running);
         }
@@ -194,13 +213,23 @@ public final class SimulatedRing {
             return resident;
         }
 
-        /** The client gives up at its deadline, and the call may still arrive or wait. */
+        @Override
+        protected boolean answersPingOf(NodeId asker) {
+            return host.orElseThrow().answers(((Node) checks.node(asker)).index);
+        }
+
         @Override
         public void call(RingRequest call, Consumer<RingReply> then) {
+            call(call, () -> {}, then);
+        }
+
+        /** The client gives up at its deadline, and the call may still arrive or wait. */
+        @Override
+        protected void call(RingRequest call, Runnable atNode, Consumer<RingReply> then) {
             begun++;
             openCalls++;
             world.event("calls", index, begun, call);
-            var exchange = new Exchange(call, then);
+            var exchange = new Exchange(call, atNode, then);
             var attempt =
                     new CallAttempt<>(client.orElseThrow().links().get(index), exchange, exchange);
 
@@ -213,22 +242,26 @@ public final class SimulatedRing {
     private final class Exchange implements ClientRequest<RingReply>, CallAttempt.Owner<RingReply> {
 
         private final RingRequest call;
+        private final Runnable atNode;
         private final Consumer<RingReply> then;
 
-        Exchange(RingRequest call, Consumer<RingReply> then) {
+        Exchange(RingRequest call, Runnable atNode, Consumer<RingReply> then) {
             this.call = call;
+            this.atNode = atNode;
             this.then = then;
         }
 
         @Override
         public ReplicaInput.Request request(CallAttempt<RingReply> attempt) {
             long waited = attempt.waitedNanos();
+            atNode.run();
             return new ReplicaInput.RingCall(
                     call,
                     new RingCallback() {
                         @Override
                         public void replied(RingReply reply) {
                             attempt.host().crashPoint();
+                            atNode.run();
                             if (call instanceof RingRequest.Write
                                     && waited > timeoutNanos(call)
                                     && attempt.host().pausedNanos() >= waited)
@@ -252,6 +285,7 @@ public final class SimulatedRing {
                 case RingReply.Done done -> {
                     world.hit(Situation.RING_WRITE_DONE);
                     if (!done.receipt().hints().isEmpty()) world.hit(Situation.RING_HINT_KEPT);
+                    if (call instanceof RingRequest.Write write) count(write.mutation());
                 }
                 case RingReply.Found _ -> world.hit(Situation.RING_READ_DONE);
                 case RingReply.Unknown _ -> world.hit(Situation.RING_CALL_UNKNOWN);
@@ -268,6 +302,17 @@ public final class SimulatedRing {
                     attempt.sent() == Sent.NEVER
                             ? notDone(why)
                             : new RingReply.Unknown(why, Optional.empty()));
+        }
+
+        private void count(Mutation done) {
+            switch (done) {
+                case Mutation.Increment _ -> world.hit(Situation.RING_COUNTER_INCREMENTED);
+                case Mutation.Add _ -> world.hit(Situation.RING_ELEMENT_ADDED);
+                case Mutation.Remove _ -> world.hit(Situation.RING_ELEMENT_REMOVED);
+                default -> {}
+            }
+            if (checks.ring().target().isPresent() && checks.hasFeatures())
+                world.hit(Situation.RING_WRITE_DONE_IN_AN_ALTERATION);
         }
 
         /** The write has waited past its deadline at a member that stood still. */

@@ -308,7 +308,14 @@ public enum Situation {
     FAILOVER_REFUSED_A_LOST_REVISION(false),
     FAILOVER_REFUSED_A_LOST_FENCE(false),
     FAILOVER_REFUSED_AN_OLD_CLIENT(false),
-    MEMBER_JOINED_AFTER_A_PROMOTION(false);
+    MEMBER_JOINED_AFTER_A_PROMOTION(false),
+
+    RING_ALTERED(false),
+    RING_WRITE_DONE_IN_AN_ALTERATION(false),
+    RING_VALUE_EXPIRED(false),
+    RING_COUNTER_INCREMENTED(false),
+    RING_ELEMENT_ADDED(false),
+    RING_ELEMENT_REMOVED(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -345,6 +352,11 @@ public enum Situation {
     /** Those that only seeds with two sites meet. */
     public static Set<Situation> ofSites() {
         return EnumSet.range(SWITCHOVER_BEGAN, MEMBER_JOINED_AFTER_A_PROMOTION);
+    }
+
+    /** Those that only seeds with all features of rings meet. */
+    public static Set<Situation> ofRingFeatures() {
+        return EnumSet.range(RING_ALTERED, RING_ELEMENT_REMOVED);
     }
 
     /** Whether a large campaign must meet it. */

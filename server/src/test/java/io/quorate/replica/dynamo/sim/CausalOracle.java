@@ -229,21 +229,6 @@ final class CausalOracle implements RingObserver {
         return removed;
     }
 
-    /** No replica has a value that should have been deleted some time ago. */
-    void requireExpired(long millis) {
-        for (RingMember replica : cluster.replicas()) {
-            for (Bytes key : KEYS)
-                replica.rows()
-                        .row(key)
-                        .values()
-                        .forEach(
-                                value ->
-                                        assertFalse(
-                                                value.isExpiredAt(cluster.wallMillis() - millis),
-                                                () -> replica + " keeps " + value));
-        }
-    }
-
     @Override
     public void synced(RingMember node, Bytes redo) {
         RedoRowReader.of(

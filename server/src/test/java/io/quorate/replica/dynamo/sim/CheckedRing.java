@@ -1,13 +1,18 @@
 package io.quorate.replica.dynamo.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
@@ -23,6 +28,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
@@ -51,6 +57,12 @@ public final class CheckedRing extends RingView<RingMember> {
     /** The oracle looks at all writes after each change of a store. */
     private static final int WRITES_MAX = 200;
 
+    /** Short, because many requests find group 1 without a leader. */
+    private static final long ALTERATION_PAUSE_MILLIS_MAX = 5_000;
+
+    /** A healed cluster may still have lossy and slow links, and clocks at half speed. */
+    private static final long HEALED_MILLIS_MAX = 60_000;
+
     /** What one process has given to the journal, and the oracle does not know to be durable. */
     private static final class Unsynced {
         private final Queue<Effect.Persist> persists = new ArrayDeque<>();
@@ -66,9 +78,17 @@ public final class CheckedRing extends RingView<RingMember> {
     private final CausalOracle oracle = new CausalOracle(this);
     private final Map<RingMember, Unsynced> unsynced = new LinkedHashMap<>();
 
+    private Optional<RingFeatures> features = Optional.empty();
+
+    /** The oracle, unless the ring holds a data type. */
+    private final RingObserver observer;
+
+    /** The settings of the last alteration that the directory took, or else the first ones. */
+    private RingSettings wanted;
+
     public CheckedRing(
             Scheduler scheduler, SplittableRandom random, Ring ring, double fastestClock) {
-        var time = new Timeline(scheduler, random);
+        var time = new Timeline(scheduler, random, Long.MAX_VALUE);
         RingLimits usual = RingLimits.defaults();
         var small =
                 new RingLimits(
@@ -81,6 +101,33 @@ public final class CheckedRing extends RingView<RingMember> {
         super(time, RingSimulation.limits(time, small));
         this.ring = ring;
         oracle.fastestClock = fastestClock;
+        observer = hasDataType() ? new RingObserver() {} : oracle;
+        wanted = ring.settings();
+    }
+
+    /** Turns on times to live, data types and wrong clocks. The ring must know its members. */
+    public void enableFeatures() {
+        features = Optional.of(new RingFeatures(this, oracle, _ -> {}));
+        features.get().setClocks();
+    }
+
+    public boolean hasFeatures() {
+        return hasAllFeatures;
+    }
+
+    /** Runs {@code alter} at random times. */
+    public void startAlterations(BooleanSupplier goesOn, Runnable alter) {
+        features.orElseThrow().scheduleAlterations(ALTERATION_PAUSE_MILLIS_MAX, goesOn, alter);
+    }
+
+    /** Any settings with R + W > N, on any voters. */
+    public Ring.Target anyTarget() {
+        return features.orElseThrow().anyTarget();
+    }
+
+    /** How many deletes of expired values there were. */
+    public int expiries() {
+        return oracle.expiries;
     }
 
     /** Adds the next node, from n1 on. */
@@ -131,10 +178,16 @@ public final class CheckedRing extends RingView<RingMember> {
 
     /** The directory has this ring now. What only a removed voter holds may be given up. */
     public void update(Ring next, Collection<NodeId> voters) {
+        List<NodeId> leavers = ring.at(Ring.Stage.LEAVING);
         setRing(next);
+        next.target().ifPresent(target -> wanted = target.settings());
         members.stream().filter(id -> !voters.contains(id)).forEach(id -> node(id).losses++);
         members.clear();
         members.addAll(voters);
+        for (NodeId leaver : leavers) {
+            if (hasAllFeatures && members.contains(leaver) && !next.holders().contains(leaver))
+                observer.left(node(leaver));
+        }
     }
 
     /**
@@ -149,7 +202,9 @@ public final class CheckedRing extends RingView<RingMember> {
                         PAUSE_MILLIS_MAX,
                         members,
                         OptionalInt.empty());
-        for (int i = 0; i < CLIENTS; i++) new RingClient(this, oracle, tally, load).beginSession();
+        features.ifPresent(its -> its.startClients(load));
+        for (int i = 0; i < CLIENTS && features.isEmpty(); i++)
+            new RingClient(this, oracle, tally, load).beginSession();
     }
 
     /** Starts a client of some nodes, and says whether it has both written and read a quorum. */
@@ -169,7 +224,7 @@ public final class CheckedRing extends RingView<RingMember> {
     public void submitted(RingMember node, Effect.Persist persist) {
         Unsynced its = unsynced.get(node);
         its.persists.add(persist);
-        RingProcess.redo(persist, its.submitted).ifPresent(redo -> oracle.submitted(node, redo));
+        RingProcess.redo(persist, its.submitted).ifPresent(redo -> observer.submitted(node, redo));
     }
 
     /** Its records up to a ticket are durable. */
@@ -181,7 +236,7 @@ public final class CheckedRing extends RingView<RingMember> {
         Unsynced its = unsynced.computeIfAbsent(node, _ -> new Unsynced());
         while (!its.persists.isEmpty() && isDurable.test(its.persists.element())) {
             RingProcess.redo(its.persists.remove(), its.synced)
-                    .ifPresent(redo -> oracle.synced(node, redo));
+                    .ifPresent(redo -> observer.synced(node, redo));
         }
     }
 
@@ -195,7 +250,7 @@ public final class CheckedRing extends RingView<RingMember> {
                         .reduce(found.base().index(), Math::max);
         syncWhile(node, persist -> index(persist) <= last);
         unsynced.put(node, new Unsynced());
-        oracle.crashed(node);
+        observer.crashed(node);
         if (found.hole().isPresent()) node.lostData();
     }
 
@@ -209,7 +264,7 @@ public final class CheckedRing extends RingView<RingMember> {
 
     /** A turn has changed a node's store. */
     public void applied(RingMember node) {
-        oracle.applied(node);
+        observer.applied(node);
         if (restored.contains(node.id) && !node.hasLostData) requireNoWait(node);
         QuorumOverlapCheck.requireOfEveryRead(this, oracle);
         if (node.serves() && nodes.stream().noneMatch(each -> each.hasLostData))
@@ -234,15 +289,17 @@ public final class CheckedRing extends RingView<RingMember> {
 
     /** No order of removals loses a write that all replicas had, if the disks keep it. */
     private void requireComplete(RingMember replica) {
+        // While an alteration lowers N, a leaver may still be the only one with a write.
+        int all = hasAllFeatures ? copiesMax() : ring.settings().copies();
         for (ModelWrite write : oracle.writes) {
             assertTrue(
-                    write.copies < ring.settings().copies() || oracle.hasSynced(replica, write),
+                    write.copies < all || oracle.hasSynced(replica, write),
                     () -> replica + " serves without " + write);
         }
     }
 
     public void sent(RingMember from, RingMessage message) {
-        oracle.sent(from, message);
+        observer.sent(from, message);
     }
 
     /** Whether the ring is on its voters, and all replicas serve and have the same writes. */
@@ -250,8 +307,63 @@ public final class CheckedRing extends RingView<RingMember> {
         return ring.matchesVoters(members)
                 && replicas().stream().allMatch(RingMember::serves)
                 && replicas().stream().allMatch(replica -> hasAllSafeWrites(replica.clock().seen()))
-                && CausalOracle.KEYS.stream()
-                        .allMatch(key -> oracle.distinctValues(key).size() == 1);
+                && CausalOracle.KEYS.stream().allMatch(this::isAlikeOnAllReplicas);
+    }
+
+    private boolean isAlikeOnAllReplicas(Bytes key) {
+        if (!hasDataType()) return oracle.distinctValues(key).size() == 1;
+        return replicas().stream().map(it -> it.rows().row(key).values()).distinct().count() == 1;
+    }
+
+    /** Whether a settled ring with all features has deleted all that expires, and cleaned up. */
+    public boolean hasCleanedUp() {
+        RingFeatures its = features.orElseThrow();
+        long lastExpiry = wallMillis() + RingClient.TTL_MILLIS_MAX + CausalOracle.SKEW_MILLIS_MAX;
+        return replicas().stream().allMatch(replica -> replica.leftovers().isEmpty())
+                && members.stream().map(this::node).allMatch(CheckedRing::hasNoHints)
+                && its.replicasWithValuesExpiredAt(lastExpiry).isEmpty()
+                && its.outsidersWithRows().isEmpty();
+    }
+
+    private static boolean hasNoHints(RingMember member) {
+        return member.replica().isPresent() && member.status().hintBytes() == 0;
+    }
+
+    /** The operator sets a clock that is behind, if too few members are left to outvote it. */
+    public void setLateClock() {
+        if (members.size() > 2) return;
+        for (RingMember node : nodes)
+            node.wallAheadMillis = Math.max(node.wallAheadMillis, -CausalOracle.SKEW_MILLIS_MAX);
+    }
+
+    /** The ring has the settings that were asked for last, compacts its counters, and repairs. */
+    public void requireAlteredAndRepaired() {
+        assertEquals(wanted, ring.settings());
+        features.orElseThrow().requireCompactAndRepaired();
+    }
+
+    /** Repeats the call until it succeeds, because even healed links may lose messages. */
+    @Override
+    void callHealed(RingMember member, RingRequest call, Consumer<RingReply> then) {
+        member.call(
+                call,
+                reply -> {
+                    if (isSuccess(reply)) then.accept(reply);
+                    else time.within(PAUSE_MILLIS_MAX, () -> callHealed(member, call, then));
+                });
+    }
+
+    private static boolean isSuccess(RingReply reply) {
+        return switch (reply) {
+            case RingReply.Done _, RingReply.Found _ -> true;
+            case RingReply.Compared it -> it.behind().isEmpty() && it.silent().isEmpty();
+            case RingReply.Refused _, RingReply.Unknown _ -> false;
+        };
+    }
+
+    @Override
+    void await(long millis, BooleanSupplier goal) {
+        time.runUntil(HEALED_MILLIS_MAX, goal);
     }
 
     private boolean hasAllSafeWrites(DotSet seen) {
@@ -261,7 +373,7 @@ public final class CheckedRing extends RingView<RingMember> {
 
     /** The settled replicas have lost no write, and none has reported a loss that it had not. */
     public void requireConverged() {
-        oracle.requireConverged();
+        features.ifPresentOrElse(RingFeatures::requireConverged, oracle::requireConverged);
         for (RingMember replica : replicas()) {
             assertTrue(
                     replica.losses > 0 || replica.count(RingStatus.Count.LOSSES) == 0,

@@ -19,13 +19,15 @@ import io.quorate.verify.causal.DataTypeCheck;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Clients of a ring of counters or of sets. The public {@link DataTypeCheck} judges their history.
@@ -40,19 +42,23 @@ final class DataTypeClients {
     /** A write that is done, with what it has observed. */
     private record Done(Access access, Dot dot, DotSet context) {}
 
-    private final RingCluster cluster;
+    private final RingView<?> cluster;
     private final Timeline time;
     private final CausalOracle faults;
     private final Consumer<String> tally;
     private final boolean isCounter;
     private final List<Access> history = new ArrayList<>();
+
+    /** The length of the history after the last read that ended before any loss of data. */
+    private int lengthBeforeLosses;
+
     private final List<Done> done = new ArrayList<>();
     private final Map<Bytes, Integer> increments = new TreeMap<>();
 
     /**
      * @param faults only says which faults there were
      */
-    DataTypeClients(RingCluster cluster, CausalOracle faults, Consumer<String> tally) {
+    DataTypeClients(RingView<?> cluster, CausalOracle faults, Consumer<String> tally) {
         this.cluster = cluster;
         this.time = cluster.time;
         this.faults = faults;
@@ -60,22 +66,24 @@ final class DataTypeClients {
         isCounter = cluster.ring.settings().conflict() == RingSettings.Conflict.COUNTER;
     }
 
-    void start(BooleanSupplier continues) {
-        for (int i = 0; i < CLIENTS; i++) scheduleNext(continues);
+    void start(RingClient.Load load) {
+        for (int i = 0; i < CLIENTS; i++) scheduleNext(load);
     }
 
-    private void scheduleNext(BooleanSupplier continues) {
-        if (continues.getAsBoolean())
-            time.within(time.oneIn(5) ? 2_500 : 10, () -> act(() -> scheduleNext(continues)));
+    private void scheduleNext(RingClient.Load load) {
+        if (load.continues().getAsBoolean())
+            time.within(
+                    time.oneIn(5) ? load.pauseMillisMax() : 10,
+                    () -> act(() -> scheduleNext(load)));
     }
 
     private void act(Runnable then) {
         Bytes key = time.any(CausalOracle.KEYS);
-        RingNode member = cluster.node(time.any(cluster.members));
+        RingMember member = cluster.node(time.any(cluster.members));
         int replicas = time.oneIn(2) ? 1 : 2;
         String element = time.any(ELEMENTS);
         if (time.oneIn(3) || increments.getOrDefault(key, 0) == DataTypeCheck.AMOUNTS) {
-            read(member, key, replicas, then);
+            read(member::call, key, replicas, then);
         } else if (time.oneIn(30)) {
             write(member, key, new Mutation.Delete(), "", replicas, then);
         } else if (isCounter) {
@@ -105,9 +113,13 @@ final class DataTypeClients {
                 replicas == 2 ? OptionalInt.empty() : OptionalInt.of(1), 0, RingSession.NONE);
     }
 
-    private void read(RingNode member, Bytes key, int replicas, Runnable then) {
+    private void read(
+            BiConsumer<RingRequest, Consumer<RingReply>> member,
+            Bytes key,
+            int replicas,
+            Runnable then) {
         long begun = time.nanos();
-        member.call(
+        member.accept(
                 new RingRequest.Get(key, RingRequest.RepairMode.BACKGROUND, options(replicas)),
                 reply -> {
                     if (reply instanceof RingReply.Found found) {
@@ -129,13 +141,14 @@ final class DataTypeClients {
                                         time.nanos(),
                                         "",
                                         shown));
+                        if (!faults.hasLosses()) lengthBeforeLosses = history.size();
                     }
                     then.run();
                 });
     }
 
     private void write(
-            RingNode member,
+            RingMember member,
             Bytes key,
             Mutation mutation,
             String value,
@@ -183,27 +196,43 @@ final class DataTypeClients {
     /** After healing, each replica alone shows the same, and that is what the history demands. */
     void requireConverged() {
         int first = history.size();
-        for (RingNode replica : cluster.replicas()) {
-            for (Bytes key : CausalOracle.KEYS) read(replica, key, COPIES, () -> {});
+        for (RingMember replica : cluster.replicas()) {
+            for (Bytes key : CausalOracle.KEYS)
+                read(
+                        (call, then) -> cluster.callHealed(replica, call, then),
+                        key,
+                        COPIES,
+                        () -> {});
         }
-        time.advance(1_000);
+        int reads = cluster.replicas().size() * CausalOracle.KEYS.size();
+        cluster.await(1_000, () -> history.size() == first + reads);
         List<Access> last = history.subList(first, history.size());
-        assertEquals(cluster.replicas().size() * CausalOracle.KEYS.size(), last.size());
+        assertEquals(reads, last.size());
         assertEquals(
                 CausalOracle.KEYS.size(),
                 last.stream().map(it -> List.of(it.key(), it.seen())).distinct().count(),
                 () -> "the replicas differ: " + last);
         if (faults.hasCorruption) return; // Superseded shares and elements may show again.
-        List<Access> judged =
-                faults.hasLosses()
-                        ? history.stream().map(DataTypeClients::mayBeLost).toList()
-                        : history;
+        requireRight(withoutReadsAfterLosses());
+        if (faults.hasLosses())
+            requireRight(history.stream().map(DataTypeClients::mayBeLost).toList());
+        else if (!isCounter) last.forEach(this::requireObservedRemove);
+    }
+
+    private void requireRight(List<Access> judged) {
         Verdict verdict =
                 isCounter
                         ? DataTypeCheck.ofCounters(judged, COPIES)
                         : DataTypeCheck.ofSets(judged, COPIES);
         assertTrue(verdict.holds(), verdict::toString);
-        if (!isCounter && !faults.hasLosses()) last.forEach(this::requireObservedRemove);
+    }
+
+    /** A loss excuses no read that had ended before it. */
+    private List<Access> withoutReadsAfterLosses() {
+        return IntStream.range(0, history.size())
+                .filter(i -> i < lengthBeforeLosses || history.get(i).kind() != Access.Kind.GET)
+                .mapToObj(history::get)
+                .toList();
     }
 
     private static Access mayBeLost(Access access) {
@@ -251,14 +280,24 @@ final class DataTypeClients {
     /** One increment at each replica of a ring at rest leaves one share for each. */
     void requireBoundedState() {
         if (!isCounter) return;
-        for (RingNode replica : cluster.replicas()) {
+        List<RingReply> replies = new ArrayList<>();
+        for (RingMember replica : cluster.replicas()) {
             for (Bytes key : CausalOracle.KEYS)
-                replica.call(request(key, new Mutation.Increment(0), 1), _ -> {});
+                cluster.callHealed(
+                        replica, request(key, new Mutation.Increment(0), 1), replies::add);
         }
-        time.advance(3_000);
-        for (Bytes key : CausalOracle.KEYS)
-            assertEquals(
-                    cluster.replicas().size(),
-                    cluster.replicas().getFirst().rows().row(key).values().size());
+        int replicas = cluster.replicas().size();
+        List<Integer> wanted = Collections.nCopies(CausalOracle.KEYS.size(), replicas);
+        cluster.await(
+                3_000, () -> replies.size() == replicas * wanted.size() && shares().equals(wanted));
+        assertEquals(wanted, shares());
+    }
+
+    /** How many shares each key has at the first replica. */
+    private List<Integer> shares() {
+        RingMember first = cluster.replicas().getFirst();
+        return CausalOracle.KEYS.stream()
+                .map(key -> first.rows().row(key).values().size())
+                .toList();
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.core.dynamo.api.RingValues;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -49,7 +50,7 @@ final class RingClient {
     /** A context, and the writes that the client knows it to supersede. */
     private record Context(Bytes signed, BitSet writes) {}
 
-    private static final int TTL_MILLIS_MAX = 2_000;
+    static final int TTL_MILLIS_MAX = 2_000;
 
     private final RingView<?> cluster;
     private final Timeline time;
@@ -113,12 +114,13 @@ final class RingClient {
 
     private void call(RingRequest call, Consumer<RingReply> check) {
         RingMember member = cluster.node(time.any(load.members));
-        long begunMillis = member.correctedMillis();
+        var times = new LongSummaryStatistics();
         member.call(
                 call,
+                () -> times.accept(member.correctedMillis()),
                 reply -> {
-                    earliestMillis = Math.min(begunMillis, member.correctedMillis());
-                    oracle.readerMillis = Math.max(begunMillis, member.correctedMillis());
+                    earliestMillis = times.getMin();
+                    oracle.readerMillis = times.getMax();
                     check.accept(reply);
                     oracle.readerMillis = 0;
                     ended(reply);

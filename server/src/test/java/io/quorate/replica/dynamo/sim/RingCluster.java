@@ -40,7 +40,7 @@ public final class RingCluster extends RingView<RingNode> {
     public RingObserver observer = new RingObserver() {};
     public Supplier<RingMemory> memory = RingValues::memory;
     public Loss loss = Loss.NONE;
-    int networkMillis = 1;
+
     int fsyncMillis = 1;
     public boolean hasDirectory = true;
 

@@ -3,22 +3,12 @@ package io.quorate.replica.dynamo.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.core.Bytes;
-import io.quorate.core.NodeId;
-import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.RingLimits;
-import io.quorate.core.dynamo.api.RingReply;
-import io.quorate.core.dynamo.api.RingRequest;
-import io.quorate.core.dynamo.api.RingSession;
-import io.quorate.core.dynamo.api.RingValues;
-import io.quorate.core.dynamo.api.ScanRange;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 
@@ -35,8 +25,6 @@ final class RingFeatureSimulation {
     private static final long BETWEEN_MILLIS = 12_000;
     private static final long ALTERATION_MILLIS_MAX = 90_000;
     private static final long CONVERGENCE_MILLIS = 25_000;
-    private static final long TWO_DAYS_MILLIS = 172_800_000;
-    private static final int CLIENTS = 3;
 
     /** The check of all quorums costs more than an event, and a write takes more events. */
     private static final int EVENTS_PER_CHECK = 8;
@@ -45,7 +33,7 @@ final class RingFeatureSimulation {
     private final RingCluster cluster;
     private final CausalOracle oracle;
     private final Map<String, Long> tally;
-    private final Optional<DataTypeClients> dataTypes;
+    private final RingFeatures features;
     private final boolean alters;
     private RingSettings wanted;
     private long events;
@@ -67,29 +55,14 @@ final class RingFeatureSimulation {
                         copies + time.random.nextInt(3),
                         wanted,
                         RingSimulation.limits(time, RingLimits.defaults()));
-        cluster.hasAllFeatures = true;
         cluster.fsyncMillis = time.any(List.of(1, 5, 40));
-        setClocks();
-        cluster.nodes.forEach(RingNode::restart);
-        alters = !time.oneIn(3);
         oracle = new CausalOracle(cluster);
         oracle.delayMillisMax = 205;
-        dataTypes =
-                wanted.conflict().isDataType()
-                        ? Optional.of(new DataTypeClients(cluster, oracle, this::count))
-                        : Optional.empty();
-        if (dataTypes.isEmpty()) cluster.observer = oracle;
-    }
-
-    /** Of two members, one that is behind would keep values for as long. */
-    private void setClocks() {
-        for (RingNode node : cluster.nodes)
-            node.wallAheadMillis =
-                    time.random.nextInt(
-                            -CausalOracle.SKEW_MILLIS_MAX, CausalOracle.SKEW_MILLIS_MAX);
-        if (cluster.nodes.size() == 1 || time.oneIn(3)) return;
-        time.any(cluster.nodes).wallAheadMillis =
-                cluster.nodes.size() > 2 && time.oneIn(3) ? -TWO_DAYS_MILLIS : TWO_DAYS_MILLIS;
+        features = new RingFeatures(cluster, oracle, this::count);
+        features.setClocks();
+        cluster.nodes.forEach(RingNode::restart);
+        alters = !time.oneIn(3);
+        if (!cluster.hasDataType()) cluster.observer = oracle;
     }
 
     private void count(String what) {
@@ -113,11 +86,10 @@ final class RingFeatureSimulation {
         pass(CONVERGENCE_MILLIS);
         requireConverged();
         time.advance(RingSimulation.IDLE_MILLIS);
-        dataTypes.ifPresent(DataTypeClients::requireBoundedState);
-        requireRepaired();
+        features.requireCompactAndRepaired();
         requireConverged();
         time.advance(CONVERGENCE_MILLIS);
-        if (!oracle.hasCorruption) requireNoRowsOutside();
+        if (!oracle.hasCorruption) assertEquals(List.of(), features.outsidersWithRows());
         RingSimulation.requireIdle(cluster, tally);
         tally.merge("Expiry", (long) oracle.expiries, Long::sum);
         return cluster.hash;
@@ -126,11 +98,9 @@ final class RingFeatureSimulation {
     private void strike(RingFaults faults) {
         long end = time.millis() + FAULTY_MILLIS;
         BooleanSupplier continues = () -> time.millis() < end;
-        var load = new RingClient.Load(continues, 2_500, cluster.members, OptionalInt.empty());
-        dataTypes.ifPresent(clients -> clients.start(continues));
-        for (int i = 0; i < CLIENTS && dataTypes.isEmpty(); i++)
-            new RingClient(cluster, oracle, this::count, load).beginSession();
-        if (alters) scheduleAlteration(continues);
+        features.startClients(
+                new RingClient.Load(continues, 2_500, cluster.members, OptionalInt.empty()));
+        if (alters) features.scheduleAlterations(12_000, continues, this::alter);
         faults.begin();
         pass(FAULTY_MILLIS);
         faults.heal();
@@ -140,65 +110,23 @@ final class RingFeatureSimulation {
         time.advance(
                 millis,
                 () -> {
-                    if (dataTypes.isEmpty() && ++events % EVENTS_PER_CHECK == 0)
+                    if (!cluster.hasDataType() && ++events % EVENTS_PER_CHECK == 0)
                         QuorumOverlapCheck.requireOfEveryRead(cluster, oracle);
                 });
     }
 
-    private void scheduleAlteration(BooleanSupplier continues) {
-        time.within(
-                time.oneIn(2) ? 2_000 : 12_000,
-                () -> {
-                    if (!continues.getAsBoolean()) return;
-                    if (cluster.hasDirectory) alter();
-                    scheduleAlteration(continues);
-                });
-    }
-
-    /** To any settings with R + W > N, on any members. */
     private void alter() {
-        List<NodeId> members = new ArrayList<>(cluster.members);
-        Collections.shuffle(members, time.random);
-        int copies = 1 + time.random.nextInt(Math.min(members.size(), RingSettings.COPIES_MAX));
-        int r = 1 + time.random.nextInt(copies);
-        wanted =
-                new RingSettings(
-                        copies,
-                        r,
-                        time.random.nextInt(copies - r + 1, copies + 1),
-                        wanted.conflict());
-        time.trace(() -> "alter to " + wanted + " on " + members.subList(0, copies));
-        cluster.alter(copies, r, wanted.w(), members.subList(0, copies));
+        if (!cluster.hasDirectory) return;
+        Ring.Target target = features.anyTarget();
+        wanted = target.settings();
+        time.trace(() -> "alter to " + target);
+        cluster.alter(wanted.copies(), wanted.r(), wanted.w(), target.replicas());
         count("Alteration");
     }
 
     private void requireConverged() {
-        dataTypes.ifPresentOrElse(DataTypeClients::requireConverged, oracle::requireConverged);
-        oracle.requireExpired(CONVERGENCE_MILLIS / 2);
-    }
-
-    private void requireRepaired() {
-        List<RingReply> replies = new ArrayList<>();
-        cluster.node(time.any(cluster.members))
-                .call(
-                        new RingRequest.Repair(
-                                RingValues.options(OptionalInt.empty(), 0, RingSession.NONE)),
-                        replies::add);
-        time.advance(1_100);
-        assertEquals(
-                List.of(new RingReply.Compared(cluster.ring.replicas(), List.of(), List.of())),
-                replies);
-    }
-
-    private void requireNoRowsOutside() {
-        for (NodeId member : cluster.members) {
-            if (cluster.ring.holders().contains(member)) continue;
-            assertEquals(
-                    Map.of(),
-                    cluster.node(member)
-                            .rows()
-                            .page(ScanRange.between(Bytes.EMPTY, Optional.empty()), DotSet.NONE)
-                            .rows());
-        }
+        features.requireConverged();
+        long overdue = cluster.wallMillis() - CONVERGENCE_MILLIS / 2;
+        assertEquals(List.of(), features.replicasWithValuesExpiredAt(overdue), "expired values");
     }
 }

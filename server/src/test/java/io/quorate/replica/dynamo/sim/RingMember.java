@@ -2,7 +2,9 @@ package io.quorate.replica.dynamo.sim;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.Row;
+import io.quorate.core.clock.ClockReading;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingLimits;
@@ -15,8 +17,12 @@ import io.quorate.core.store.Store;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.dynamo.RingStore;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** One node as the checks and the clients of a ring see it, whichever simulator runs it. */
 public abstract class RingMember {
@@ -31,6 +37,7 @@ public abstract class RingMember {
     boolean hasLostData;
 
     private final RingView<?> view;
+    private Optional<MeasuredClocks> clocks = Optional.empty();
 
     protected RingMember(RingView<?> view, NodeId id) {
         this.view = view;
@@ -46,13 +53,35 @@ public abstract class RingMember {
     /** Sends a client's call to this node. Exactly one reply follows. */
     protected abstract void call(RingRequest call, Consumer<RingReply> then);
 
+    /** The same, and runs {@code atNode} when the call arrives and when the node replies. */
+    protected void call(RingRequest call, Runnable atNode, Consumer<RingReply> then) {
+        atNode.run();
+        call(
+                call,
+                reply -> {
+                    atNode.run();
+                    then.accept(reply);
+                });
+    }
+
+    /** Whether its process would answer a ping of that node now. */
+    protected abstract boolean answersPingOf(NodeId asker);
+
+    /** Gives a new process its clock. With all features, that compares itself with the members'. */
+    public final Supplier<ClockReading> measureClocks(BooleanSupplier isAlive) {
+        var measured = new MeasuredClocks(view, this);
+        clocks = Optional.of(measured);
+        measured.start(isAlive);
+        return measured::read;
+    }
+
     public final long wallMillis() {
         return view.wallMillis() + wallAheadMillis;
     }
 
     /** The time by which its reads hide values. */
-    long correctedMillis() {
-        return wallMillis();
+    final long correctedMillis() {
+        return replica().isPresent() ? clocks.orElseThrow().read().correctedMillis() : wallMillis();
     }
 
     /** Its disk has less than it had. To start it again takes an operator a minute. */
@@ -85,6 +114,16 @@ public abstract class RingMember {
 
     public final NodeClock clock() {
         return rows().metadata().orElseGet(() -> RingMetadata.initial(view.ring, id)).clock();
+    }
+
+    /** What this replica still keeps, although a ring at rest would have cleaned it up. */
+    final List<String> leftovers() {
+        List<String> left = new ArrayList<>();
+        if (!clock().listed().equals(DotSet.NONE) || status().changesBytes() != 0)
+            left.add("changes");
+        if (clock().seen().runCount() > view.ring.settings().copies() + 1) left.add("gaps");
+        if (!rows().tombstones(Bytes.EMPTY).isEmpty()) left.add("tombstones");
+        return left;
     }
 
     /** The stored row of a key, unless it is corrupt. */

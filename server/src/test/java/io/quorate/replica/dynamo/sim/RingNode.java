@@ -6,6 +6,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.store.ColumnFamily;
@@ -56,9 +57,9 @@ public final class RingNode extends RingMember {
     }
 
     @Override
-    long correctedMillis() {
-        return process.map(alive -> alive.clocks.read().correctedMillis())
-                .orElseGet(this::wallMillis);
+    protected boolean answersPingOf(NodeId asker) {
+        return !isPaused
+                && !cluster.loss.loses(this, cluster.node(asker), new RingMessage.HintsWait());
     }
 
     public void start() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.clock.ClockReading;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Supplier;
 
 /** The real replica from one start to its crash. It gets turns only for mail and when it asks. */
 final class RingProcess implements JournalPort, Outbox {
@@ -41,7 +43,6 @@ final class RingProcess implements JournalPort, Outbox {
     private static final int CACHE_BYTES = 4 << 10;
 
     final RingReplica replica;
-    final MeasuredClocks clocks;
 
     private final RingCluster cluster;
     private final Timeline time;
@@ -61,15 +62,14 @@ final class RingProcess implements JournalPort, Outbox {
         this.time = cluster.time;
         this.node = node;
         this.clockOffset = time.random.nextLong() / 2;
-        this.clocks = new MeasuredClocks(cluster, node);
-        if (cluster.hasAllFeatures) within(300, this::ping);
+        Supplier<ClockReading> clock = node.measureClocks(() -> isAlive);
         var ports =
                 new RingPorts(
                         this,
                         this,
                         _ -> within(20, this::flushStore),
                         cluster::propose,
-                        clocks::read,
+                        clock,
                         () -> pausedSinceNanos < 0 ? 0 : time.nanos() - pausedSinceNanos,
                         note -> time.trace(() -> node + " " + note));
         RecoveredState recovered = node.disk.recovered(time.random.nextInt(FETCHED_MAX));
@@ -85,11 +85,6 @@ final class RingProcess implements JournalPort, Outbox {
                         cluster.memory.get(),
                         cache,
                         time.random.nextLong());
-    }
-
-    private void ping() {
-        clocks.measure();
-        within(2_000, this::ping);
     }
 
     /** The rows of another group take the whole cache. */

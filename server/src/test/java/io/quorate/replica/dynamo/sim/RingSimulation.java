@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingLimits;
@@ -142,12 +141,7 @@ final class RingSimulation {
         assertTrue(cluster.ring.matchesVoters(cluster.members), cluster.ring::toString);
         for (RingNode replica : cluster.replicas()) {
             assertEquals(ReplicaCondition.SERVING, replica.status().condition());
-            assertEquals(DotSet.NONE, replica.clock().listed());
-            assertEquals(0, replica.status().changesBytes());
-            assertTrue(
-                    replica.clock().seen().runCount() <= cluster.ring.settings().copies() + 1,
-                    "gaps are left");
-            assertEquals(List.of(), replica.rows().tombstones(Bytes.EMPTY));
+            assertEquals(List.of(), replica.leftovers(), replica::toString);
         }
         List<RingNode> members = cluster.members.stream().map(cluster::node).toList();
         members.forEach(member -> member.turns = 0);

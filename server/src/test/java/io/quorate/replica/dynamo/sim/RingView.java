@@ -3,9 +3,13 @@ package io.quorate.replica.dynamo.sim;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.dynamo.api.RingLimits;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * What is true of one simulated ring and its nodes.
@@ -39,6 +43,9 @@ public abstract class RingView<N extends RingMember> {
     /** How far all clocks have jumped together. */
     long skippedMillis;
 
+    /** The longest delay of a ping. In the simulator of one ring, that of every message. */
+    int networkMillis = 1;
+
     RingView(Timeline time, RingLimits limits) {
         this.time = time;
         this.limits = limits;
@@ -60,6 +67,21 @@ public abstract class RingView<N extends RingMember> {
     final void setRing(Ring next) {
         alteredCopiesMax = copiesMax();
         ring = next;
+    }
+
+    /** Whether the ring holds counters or sets. The causal oracle does not know those. */
+    final boolean hasDataType() {
+        return ring.settings().conflict().isDataType();
+    }
+
+    /** Makes a call that must succeed, because the faults are over. */
+    void callHealed(RingMember member, RingRequest call, Consumer<RingReply> then) {
+        member.call(call, then);
+    }
+
+    /** Gives a healed ring so many milliseconds to reach a goal. The caller then checks it. */
+    void await(long millis, BooleanSupplier goal) {
+        time.advance(millis);
     }
 
     /** The true time. */

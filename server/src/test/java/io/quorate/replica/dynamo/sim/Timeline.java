@@ -18,14 +18,16 @@ public final class Timeline {
     public final SplittableRandom random;
 
     private final Scheduler scheduler;
+    private final long eventsMax;
     private final boolean traces = Boolean.getBoolean("quorum.trace");
 
     public Timeline(long seed) {
-        this(new Scheduler(), new SplittableRandom(seed));
+        this(new Scheduler(), new SplittableRandom(seed), EVENTS_MAX);
     }
 
-    Timeline(Scheduler scheduler, SplittableRandom random) {
+    Timeline(Scheduler scheduler, SplittableRandom random, long eventsMax) {
         this.scheduler = scheduler;
+        this.eventsMax = eventsMax;
         this.random = random;
     }
 
@@ -64,7 +66,7 @@ public final class Timeline {
     public boolean runUntil(long millis, BooleanSupplier goal) {
         long end = nanos() + millis * NANOS_PER_MILLI;
         while (!goal.getAsBoolean()) {
-            assertTrue(scheduler.happened() < EVENTS_MAX, "the run does not come to rest");
+            assertTrue(scheduler.happened() < eventsMax, "the run does not come to rest");
             if (!scheduler.nextUntil(end)) return false;
         }
         return true;
