@@ -287,7 +287,7 @@ public final class EtcdApi {
     private static boolean waitsForElection(MethodDescriptor<?, ?> method, FirstGroup first) {
         return first.mayGetLeader()
                 && (!method.getType().serverSendsOneMessage()
-                        || method.equals(AuthGrpc.getAuthenticateMethod()));
+                        || "Authenticate".equals(method.getBareMethodName()));
     }
 
     /**
