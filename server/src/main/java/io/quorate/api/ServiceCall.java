@@ -88,7 +88,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         try {
             if (service.isPresent()) context.run(() -> event.accept(service.orElseThrow()));
         } catch (StatusRuntimeException refusal) {
-            Responses.refuse(this, refusal);
+            refuseNow(refusal);
         }
     }
 
@@ -115,7 +115,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     synchronized void refuseNow(StatusRuntimeException why) {
-        close(why.getStatus(), why.getTrailers());
+        Responses.refuse(this, why);
         isRefused = true;
     }
 

@@ -3,7 +3,6 @@ package io.quorate.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCallHandler;
@@ -11,7 +10,10 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.call.GrpcErrors;
 import io.quorate.transport.Responses;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
@@ -62,7 +64,7 @@ final class LocalCallTest {
         return new LocalCall<>(
                 loop.eventLoop(),
                 Context.ROOT,
-                Attributes.EMPTY,
+                TestDispatcher.LOOPBACK,
                 KvGrpc.getPutMethod(),
                 List.of(tracer),
                 caller);
@@ -84,6 +86,33 @@ final class LocalCallTest {
         call.ready();
         loop.runPendingTasks();
         assertEquals(List.of("received", "ended OK", "closed OK"), events);
+    }
+
+    @Test
+    void aGrpcErrorThatAServiceThrowsIsTheStatusOfItsCall() {
+        var access = TestDispatcher.withoutUsers();
+        var service =
+                new KvGrpc.KvImplBase() {
+                    @Override
+                    public void put(PutRequest request, StreamObserver<PutResponse> to) {
+                        throw GrpcErrors.invalid("no key");
+                    }
+                };
+        var dispatcher =
+                TestDispatcher.of(
+                        TestDispatcher.NOT_PAUSED,
+                        access,
+                        List.of(service.bindService()),
+                        Optional.empty());
+        newCall()
+                .start(
+                        dispatcher.handler(Port.CLIENTS, KvGrpc.getPutMethod()),
+                        new Metadata(),
+                        List.of(PutRequest.getDefaultInstance()));
+        loop.runPendingTasks();
+        access.stop();
+
+        assertEquals(List.of("ended INVALID_ARGUMENT", "closed INVALID_ARGUMENT"), events);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.quorate.api;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -21,6 +23,8 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.PeerDirectory;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +35,14 @@ public final class TestDispatcher {
     /** Checks that let every call pass, unless it names another cluster. */
     public static final HeaderChecks NOT_PAUSED =
             new HeaderChecks(1, Optional::empty, _ -> false, () -> 0);
+
+    /** The connection of a client on this machine. */
+    public static final Attributes LOOPBACK =
+            Attributes.newBuilder()
+                    .set(
+                            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
+                    .build();
 
     private record Group(
             List<ServerServiceDefinition> services, Optional<LeaderForwarder> forwarder)

@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Attributes;
 import io.grpc.Context;
-import io.grpc.Grpc;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
@@ -36,8 +34,6 @@ import io.quorate.v1.ResponseHeader;
 
 import org.junit.jupiter.api.Test;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,19 +50,13 @@ final class EtcdCallTest {
     private static final EtcdLock.LockRequest LOCK =
             EtcdLock.LockRequest.newBuilder().setLease(1).build();
 
-    private static final Attributes CONNECTION =
-            Attributes.newBuilder()
-                    .set(
-                            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
-                    .build();
-
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ServiceFixture follower = new ServiceFixture();
     private final List<Fence> unlocked = new ArrayList<>();
     private boolean isFenced;
     private int counts;
-    private final EtcdCall call = new EtcdCall(node(), CONNECTION, Optional.empty(), Context.ROOT);
+    private final EtcdCall call =
+            new EtcdCall(node(), TestDispatcher.LOOPBACK, Optional.empty(), Context.ROOT);
 
     private EtcdNode node() {
         var engine =
