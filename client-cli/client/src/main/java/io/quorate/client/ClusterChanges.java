@@ -150,7 +150,7 @@ public final class ClusterChanges {
     public CompletableFuture<TransferResult> transferLeadership(String to) {
         var request = TransferLeadershipRequest.newBuilder().setTo(to).build();
         var method = ClusterGrpc.getTransferLeadershipMethod();
-        return client.calls.request(CallKind.WRITE, method, request, Wire::transfer).async();
+        return client.calls.request(CallKind.WRITE, method, request, Wire::transfer).userFuture();
     }
 
     private static NewMember member(String id, String address) {
@@ -159,6 +159,6 @@ public final class ClusterChanges {
 
     private <Q extends MessageLite> CompletableFuture<ChangeResult> change(
             MethodDescriptor<Q, ChangeResponse> method, Q request) {
-        return client.calls.request(CallKind.WRITE, method, request, Wire::change).async();
+        return client.calls.request(CallKind.WRITE, method, request, Wire::change).userFuture();
     }
 }

@@ -34,7 +34,7 @@ public final class ClusterChecks {
         var request = CheckStopRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
         var method = ClusterGrpc.getCheckStopMethod();
         return calls.request(CallKind.SLOW_LOCAL_READ, method, request, ClusterChecks::result)
-                .async();
+                .userFuture();
     }
 
     /** Checks {@link ClusterChanges#addVoters}. */
@@ -68,7 +68,8 @@ public final class ClusterChecks {
 
     private CompletableFuture<CheckResult> check(CheckChangeRequest.Builder request) {
         var method = ClusterGrpc.getCheckChangeMethod();
-        return calls.request(CallKind.WAIT, method, request.build(), ClusterChecks::result).async();
+        return calls.request(CallKind.WAIT, method, request.build(), ClusterChecks::result)
+                .userFuture();
     }
 
     private static CheckResult result(CheckResponse response) {

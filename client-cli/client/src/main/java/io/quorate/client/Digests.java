@@ -31,7 +31,7 @@ public final class Digests {
 
     /** Compares the members' states, as {@link #compare} does, without waiting. */
     public CompletableFuture<DigestComparison> compareAsync() {
-        return compared().async();
+        return compared().userFuture();
     }
 
     private PreparedCall<DigestComparison> compared() {

@@ -74,7 +74,7 @@ public final class Elections {
 
     /** Reads the current leader. */
     public CompletableFuture<LeaderResult> leaderAsync(Bytes name) {
-        return current(name).async();
+        return current(name).userFuture();
     }
 
     /** Prepares a read of the current leader. */

@@ -57,7 +57,7 @@ public final class Groups {
     public CompletableFuture<GroupList> listAsync(String address) {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();
-        return client.calls.askOne(address, method, request, Groups::all).async();
+        return client.calls.askOne(address, method, request, Groups::all).userFuture();
     }
 
     private static GroupList all(ListGroupsResponse response) {

@@ -35,7 +35,7 @@ public final class History {
 
     /** Removes the history before a revision, as {@link #compact} does, without waiting. */
     public CompletableFuture<CompactResult> compactAsync(long revision) {
-        return compacted(revision).async();
+        return compacted(revision).userFuture();
     }
 
     /**

@@ -381,7 +381,7 @@ public final class KvClient implements Kv, AutoCloseable {
         var method = ClusterGrpc.getStatusMethod();
         var request = StatusRequest.getDefaultInstance();
         return calls.askOne(address, method, request, status -> Wire.status(address, status))
-                .async();
+                .userFuture();
     }
 
     /**

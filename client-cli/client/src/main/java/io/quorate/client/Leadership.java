@@ -51,7 +51,7 @@ public final class Leadership implements AutoCloseable {
 
     /** Publishes another value. */
     public CompletableFuture<PutResult> proclaimAsync(Bytes value) {
-        return proclaimed(value).async();
+        return proclaimed(value).userFuture();
     }
 
     private PreparedCall<PutResult> proclaimed(Bytes value) {

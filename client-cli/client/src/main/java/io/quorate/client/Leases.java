@@ -88,7 +88,7 @@ public final class Leases {
 
     /** Renews a lease for its whole time to live. */
     public CompletableFuture<LeaseResult> keepAsync(long lease) {
-        return kept(lease).async();
+        return kept(lease).userFuture();
     }
 
     private PreparedCall<LeaseResult> kept(long lease) {

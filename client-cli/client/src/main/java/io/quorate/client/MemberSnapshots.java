@@ -48,7 +48,7 @@ public final class MemberSnapshots {
     public CompletableFuture<TakenSnapshot> take() {
         var request = TakeSnapshotRequest.getDefaultInstance();
         var method = MaintenanceGrpc.getTakeSnapshotMethod();
-        return client.calls.askOne(address, method, request, this::taken).async();
+        return client.calls.askOne(address, method, request, this::taken).userFuture();
     }
 
     /** Takes a snapshot of one group, for a caller that saves all groups. Begin with group 1. */
@@ -73,7 +73,7 @@ public final class MemberSnapshots {
             Function<TakeSnapshotResponse, T> reader) {
         var request = TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build();
         var method = MaintenanceGrpc.getTakeSnapshotMethod();
-        return client.calls.askOne(address, method, request, reader).async();
+        return client.calls.askOne(address, method, request, reader).userFuture();
     }
 
     /**

@@ -16,7 +16,7 @@ record PreparedCall<T>(ClientContext core, Function<Completion<T>, LoopTask> mak
     }
 
     /** Returns a future for users, whose stages run on the callback executor. */
-    CompletableFuture<T> async() {
+    CompletableFuture<T> userFuture() {
         return UserFuture.of(core, start());
     }
 

@@ -97,6 +97,6 @@ public final class Transactions {
                         request,
                         response ->
                                 new Paused(Wire.header(response.getHeader()), response.getOpen()))
-                .async();
+                .userFuture();
     }
 }

@@ -24,13 +24,6 @@ import java.util.List;
  */
 public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
 
-    private static final Failure WRONG_RESULT =
-            new Failure(
-                    Outcome.UNKNOWN,
-                    Reason.PROTOCOL_BROKEN,
-                    "the result of another operation",
-                    LeaderHint.NONE);
-
     /**
      * Each compare or operation of a transaction counts as at least this many bytes of a batch.
      * That limits their number in a batch, because the leader sends no heartbeat while it parses
@@ -141,12 +134,21 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
     /** Completes the call with a result that is not a failure. */
     void succeeded(PipelineResult result) {
         end();
-        if (result.getResultCase() == verb.resultCase()) {
-            caller.decode(verb.response().apply(result));
-            caller.succeeded();
-        } else {
-            caller.failed(WRONG_RESULT);
+        if (result.getResultCase() != verb.resultCase()) {
+            caller.failed(unreadable("the result of another operation"));
+            return;
         }
+        try {
+            caller.decode(verb.response().apply(result));
+        } catch (RuntimeException malformed) {
+            caller.failed(unreadable(malformed.toString()));
+            return;
+        }
+        caller.succeeded();
+    }
+
+    private static Failure unreadable(String why) {
+        return new Failure(Outcome.UNKNOWN, Reason.PROTOCOL_BROKEN, why, LeaderHint.NONE);
     }
 
     void failed(Failure failure) {

@@ -25,7 +25,7 @@ public final class Failures {
 
         public final transient Failure failure;
 
-        NotSentException(Reason reason, String message) {
+        public NotSentException(Reason reason, String message) {
             super(message);
             this.failure = notDone(reason, message);
         }
