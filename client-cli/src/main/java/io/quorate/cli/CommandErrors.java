@@ -4,6 +4,7 @@ import static io.quorate.cli.base.Subcommand.verb;
 
 import io.quorate.cli.base.GlobalOptions;
 import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
@@ -41,7 +42,7 @@ final class CommandErrors {
     static int report(Streams streams, CommandLine command, Exception failure) throws Exception {
         Object subcommand = command.getCommandSpec().userObject();
         String verb = verb(command.getCommandSpec());
-        boolean json = subcommand instanceof Subcommand sub && sub.wantsJson();
+        boolean json = subcommand instanceof KvctlCommand its && its.wantsJson();
         return switch (failure) {
             case KvException why -> {
                 Set<String> options = command.getCommandSpec().optionsMap().keySet();

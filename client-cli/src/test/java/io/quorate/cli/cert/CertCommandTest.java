@@ -33,6 +33,13 @@ final class CertCommandTest {
         return ran;
     }
 
+    @Test
+    void aFileErrorIsJsonIfThatIsAskedFor() throws IOException {
+        Files.writeString(directory.resolve("file"), "");
+        String error = cert(5, "dev DIR/file/below n1=localhost -o json").err();
+        assertTrue(error.startsWith("{\"error\":{\"command\":\"cert dev\""), error);
+    }
+
     private X509Certificate certificate(String name) throws IOException {
         return PemFile.read(directory.resolve(name + "/tls.crt")).certificates().getFirst();
     }
