@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -88,6 +89,23 @@ public abstract class WorkloadDriver<R> {
      * @throws CompletionException if a client has crashed
      */
     final void runClients(ClientFactory factory) {
+        await(startClients(factory));
+    }
+
+    /** Waits for the clients. An interrupt stops them. */
+    final void await(CompletableFuture<Void> clients) {
+        try {
+            clients.get();
+        } catch (InterruptedException interrupted) {
+            stop();
+            clients.join();
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException crashed) {
+            throw new CompletionException(crashed.getCause());
+        }
+    }
+
+    final CompletableFuture<Void> startClients(ClientFactory factory) {
         long end = System.nanoTime() + settings.time().toNanos();
         var seeds = new SplittableRandom(settings.seed());
         List<CompletableFuture<Void>> clients = new ArrayList<>();
@@ -97,7 +115,7 @@ public abstract class WorkloadDriver<R> {
                     CompletableFuture.runAsync(
                             () -> repeat(step, end), Thread::startVirtualThread));
         }
-        CompletableFuture.allOf(clients.toArray(CompletableFuture<?>[]::new)).join();
+        return CompletableFuture.allOf(clients.toArray(CompletableFuture<?>[]::new));
     }
 
     private void repeat(Runnable step, long end) {
