@@ -77,10 +77,10 @@ public final class KnownRights {
      * Either replica on this node may lag.
      */
     Accounts newest(GroupId group) {
-        return group.isFirst() ? first() : first().orNewer(of(group));
+        return group.isFirst() ? first() : first().orNewer(ofOtherGroup(group));
     }
 
-    private Accounts of(GroupId group) {
+    private Accounts ofOtherGroup(GroupId group) {
         KeyValueMachine state = otherGroups.get(group);
         return state == null ? Accounts.NONE : state.accounts();
     }
@@ -130,7 +130,10 @@ public final class KnownRights {
     /** The keyspaces whose groups on this node have not yet applied this accounts version. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
-                .filter(home -> home.ring().isEmpty() && of(home.group()).version() < version)
+                .filter(
+                        home ->
+                                home.ring().isEmpty()
+                                        && ofOtherGroup(home.group()).version() < version)
                 .map(location -> location.keyspace().name())
                 .toList();
     }

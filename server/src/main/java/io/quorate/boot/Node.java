@@ -109,9 +109,12 @@ public final class Node implements AutoCloseable {
             node.openGroups();
             node.requireClosedPeerPort();
             node.listen();
-        } catch (IOException | JournalCorruptException | StartupException refused) {
+        } catch (IOException | JournalCorruptException failed) {
             node.close();
-            throw new StartupException(refused.getMessage(), refused);
+            throw new StartupException(failed.getMessage(), failed);
+        } catch (StartupException refused) {
+            node.close();
+            throw refused;
         } catch (RuntimeException | Error broken) {
             node.halt(Duration.ofSeconds(STOP_SECONDS_MAX));
             throw broken;

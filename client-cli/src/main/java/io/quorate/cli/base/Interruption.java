@@ -19,6 +19,9 @@ public final class Interruption {
     /** The default grace period: how long a cancelled command has to print its outcome. */
     private static final Duration GRACE_DEFAULT = Duration.ofSeconds(3);
 
+    /** Never counted down: a wait for it ends at its timeout, or with the process. */
+    private final CountDownLatch processEnds = new CountDownLatch(1);
+
     private final BooleanSupplier readerGone;
 
     private final CountDownLatch requested = new CountDownLatch(1);
@@ -107,7 +110,7 @@ public final class Interruption {
     public void onShutdown() {
         interrupt();
         try {
-            Thread.sleep(graceMillis());
+            var _ = processEnds.await(graceMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -21,7 +21,6 @@ import java.util.TreeSet;
  * the cluster and the user, {@code --timeout}, and {@code -o} before the command's name.
  */
 public enum SharedOption {
-    // Every request uses the options from ENDPOINTS to OUTPUT.
     ENDPOINTS,
     CONTEXT,
     TLS_DIR,
@@ -37,7 +36,16 @@ public enum SharedOption {
 
     /** The options that every request to a member uses, plus the given ones. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
-        var all = EnumSet.range(ENDPOINTS, OUTPUT);
+        var all =
+                EnumSet.of(
+                        ENDPOINTS,
+                        CONTEXT,
+                        TLS_DIR,
+                        USER,
+                        PASSWORD_FILE,
+                        KEY_FILE,
+                        TIMEOUT,
+                        OUTPUT);
         all.addAll(List.of(more));
         return all;
     }

@@ -1,6 +1,5 @@
 package io.quorate.cli.move;
 
-import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.move.source.DumpFile;
 import io.quorate.cli.move.source.DumpFormat;
 import io.quorate.cli.move.source.EtcdAccess;
@@ -93,7 +92,6 @@ public final class ImportCommand extends MoveCommand {
     @Option(
             names = "--fallback-ttl",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description =
                     "The time to live of keys whose own is unknown or more than 30 days: 1s to"
                             + " 720h. Default: refuse such keys")

@@ -26,9 +26,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** Routes an HTTP request to a probe, the metrics or the console. */
 final class HttpRouter {
+
+    /** The scheme and host, which a proxy may send before the path. */
+    private static final Pattern ADDRESS = Pattern.compile("^https?://[^/]*/?");
 
     private static final String INDEX =
             """
@@ -101,7 +105,7 @@ final class HttpRouter {
 
         /** The path without the query, and without the address that a proxy may add before it. */
         private static String pathOf(String uri) {
-            return uri.replaceFirst("^https?://[^/]*/?", "/").split("\\?", 2)[0];
+            return ADDRESS.matcher(uri).replaceFirst("/").split("\\?", 2)[0];
         }
 
         boolean isForConsole() {

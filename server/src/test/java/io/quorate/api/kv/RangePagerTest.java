@@ -43,7 +43,7 @@ import java.util.Optional;
 
 /** Ranges of three pages, at a member with so many open views that it closes unused ones. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class RangeReadsTest {
+class RangePagerTest {
 
     private static final int VALUE_BYTES = 700_000;
     private static final int OTHER_VIEWS = 200;
