@@ -44,8 +44,7 @@ import java.util.stream.Stream;
 public record RequestPermissions(Privileges user, KnownRights known, GroupId group) {
 
     public boolean mayGet(GetRequest get) {
-        return isOfBackup(get.getContext())
-                || covers(Right.READ, keyspace(get.getContext()), get.getKey());
+        return isOfBackup(get.getContext()) || covers(Right.READ, get.getContext(), get.getKey());
     }
 
     public boolean mayRange(RangeRequest range) {
@@ -75,7 +74,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     public boolean mayUpdate(UpdateRequest update) {
         return changes(
                 update.hasIncrement(),
-                right -> covers(right, keyspace(update.getContext()), update.getKey()));
+                right -> covers(right, update.getContext(), update.getKey()));
     }
 
     public boolean mayRunTxn(TxnRequest txn) {
@@ -108,6 +107,11 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         int keyspace = keyspace(leader.getContext());
         ByteString name = leader.getName();
         return user.covers(Right.READ, keyspace, after(name, "/"), after(name, "0"));
+    }
+
+    /** Whether the user has a right on one key of the request's keyspace. */
+    public boolean covers(Right right, RequestContext context, ByteString key) {
+        return covers(right, keyspace(context), key);
     }
 
     public boolean mayWriteSomewhere() {

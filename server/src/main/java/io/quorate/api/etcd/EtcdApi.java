@@ -324,6 +324,10 @@ public final class EtcdApi {
                 .asRuntimeException();
     }
 
+    /**
+     * Registers a unary method that uses keys. Its calls first wait until this member may serve
+     * them: see {@link EtcdCall#isAdmitted}.
+     */
     private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         unary(

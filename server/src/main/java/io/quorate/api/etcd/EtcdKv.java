@@ -15,8 +15,8 @@ import io.quorate.v1.PutRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of etcd's KV service. Each becomes the matching call of Quorate's API. Runs on the
- * event loop.
+ * The calls of etcd's KV service. Each becomes the matching call of Quorate's API, which {@link
+ * EtcdCall#ask} passes to the dispatcher. Runs on the event loop.
  */
 final class EtcdKv {
 

@@ -7,25 +7,15 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
 import io.quorate.core.command.Keyspaces;
-import io.quorate.v1.CampaignRequest;
-import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.Fence;
-import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyRange;
-import io.quorate.v1.LeaderRequest;
-import io.quorate.v1.LockRequest;
-import io.quorate.v1.ProclaimRequest;
-import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
-import io.quorate.v1.ResignRequest;
 import io.quorate.v1.TxnRequest;
-import io.quorate.v1.UnlockRequest;
-import io.quorate.v1.UpdateRequest;
-import io.quorate.v1.WatchRequest;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Writes the keyspace, keys or other objects that a request names into an audit line. */
@@ -87,30 +77,38 @@ final class SubjectWriter {
 
     void write(Object request) throws IOException {
         switch (request) {
-            case GetRequest get -> key(get.getContext(), get.getKey());
-            case PutRequest put -> key(put.getContext(), put.getKey());
-            case UpdateRequest update -> key(update.getContext(), update.getKey());
-            case DeleteRequest delete when delete.hasRange() ->
-                    range(delete.getContext(), delete.getRange());
-            case DeleteRequest delete -> key(delete.getContext(), delete.getKey());
-            case WatchRequest watch when watch.hasRange() ->
-                    range(watch.getContext(), watch.getRange());
-            case WatchRequest watch -> key(watch.getContext(), watch.getKey());
             case RangeRequest range -> range(range.getContext(), range.getStart(), range.getEnd());
-            case LockRequest lock -> key(lock.getContext(), lock.getName());
-            case CampaignRequest campaign -> key(campaign.getContext(), campaign.getName());
-            case LeaderRequest leader -> key(leader.getContext(), leader.getName());
-            case UnlockRequest unlock -> fence(unlock.getFence());
-            case ProclaimRequest proclaim -> fence(proclaim.getFence());
-            case ResignRequest resign -> fence(resign.getFence());
             case TxnRequest txn -> {
                 keyspace(txn.getContext().getKeyspace());
                 details(txn.getTxn());
             }
-            case Message other -> details(other);
+            case Message other -> byFieldNames(other);
             default -> {}
         }
         if (bytesLeft < 0) json.writeBooleanField("truncated", true);
+    }
+
+    /** Finds a request's keys by the usual names of their fields, so a new method needs no case. */
+    private void byFieldNames(Message request) throws IOException {
+        var context = field(request, "context", RequestContext.class);
+        var key =
+                field(request, "key", ByteString.class)
+                        .or(() -> field(request, "name", ByteString.class));
+        FieldDescriptor range = request.getDescriptorForType().findFieldByName("range");
+        var fence = field(request, "fence", Fence.class);
+        if (fence.isPresent()) fence(fence.get());
+        else if (context.isEmpty() || key.isEmpty()) details(request);
+        else if (range != null && request.hasField(range))
+            range(context.get(), (KeyRange) request.getField(range));
+        else key(context.get(), key.get());
+    }
+
+    /** The value of a field; empty if the request's type has no such field. */
+    private static <T> Optional<T> field(Message request, String name, Class<T> type) {
+        return Optional.ofNullable(request.getDescriptorForType().findFieldByName(name))
+                .map(request::getField)
+                .filter(type::isInstance)
+                .map(type::cast);
     }
 
     private void key(RequestContext context, ByteString key) throws IOException {
