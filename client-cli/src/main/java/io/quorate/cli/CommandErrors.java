@@ -56,7 +56,8 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // The error is from a file, not standard output, so flush the output so far.
+                // A file has failed, but standard output still works. So flush what was printed so
+                // far.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

@@ -49,7 +49,7 @@ final class CommandList {
         return new Section(heading, List.of(commands));
     }
 
-    /** Renders the list of commands for the help. Skips commands that are not in the model. */
+    /** Renders the list of commands for the help. Skips those not registered with picocli. */
     static String render(Help help) {
         var text = new StringBuilder();
         for (Section section : SECTIONS) {

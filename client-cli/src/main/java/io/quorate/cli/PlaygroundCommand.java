@@ -39,7 +39,10 @@ final class PlaygroundCommand extends KvctlCommand {
     /** The system property in which the launcher passes the distribution's directory. */
     private static final String HOME_PROPERTY = "quorate.home";
 
-    /** How long the script may take to exit after Ctrl-C. It kills a node after 15 seconds. */
+    /**
+     * How long playground.sh may take to exit after Ctrl-C. The script itself waits 15 seconds for
+     * the nodes to stop before it kills them.
+     */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     @Unmatched private List<String> arguments;

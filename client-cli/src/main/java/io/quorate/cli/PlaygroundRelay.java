@@ -28,7 +28,10 @@ final class PlaygroundRelay {
      */
     private static final Pattern HELLO = Pattern.compile("\\x1a\\x02n(\\d)\\x22\\x02n(\\d)");
 
-    /** How many bytes to search for the {@code Hello}. A connection without it is never cut. */
+    /**
+     * How far into a connection to search for the {@code Hello} message, which names its two nodes.
+     * If none is found, no simulated partition cuts the connection.
+     */
     private static final int OPENING_BYTES_MAX = 4096;
 
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -36,7 +39,10 @@ final class PlaygroundRelay {
     private final Path cuts;
     private final Socket caller;
 
-    /** The file whose existence cuts this connection. Shared by the threads of both directions. */
+    /**
+     * The control file for the two nodes that this connection links. While the file exists, the
+     * link is cut. Shared by the threads of both directions.
+     */
     private volatile Optional<Path> cut = Optional.empty();
 
     private PlaygroundRelay(Path cuts, Socket caller) {
@@ -90,7 +96,8 @@ final class PlaygroundRelay {
                 to.getOutputStream().write(buffer, 0, count);
             }
         } catch (IOException closed) {
-            // The other direction, or a node, has closed the connection.
+            // A node has closed the connection, or the thread that forwards the opposite direction
+            // has.
         }
     }
 

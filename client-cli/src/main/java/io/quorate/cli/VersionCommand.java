@@ -30,7 +30,10 @@ final class VersionCommand extends KvctlCommand {
         return Optional.ofNullable(packaged).orElse("unpackaged");
     }
 
-    /** Prints the version, and the commit on standard error, since scripts parse the output. */
+    /**
+     * Prints the version. The Git commit goes to standard error, because scripts parse the standard
+     * output.
+     */
     static int printText(Streams streams) throws Streams.BrokenStream {
         streams.line("kvctl " + version());
         streams.flush();

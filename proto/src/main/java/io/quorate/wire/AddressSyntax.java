@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public record AddressSyntax(HostKind kind, String host, String portText) {
 
-    /** What stands before the last colon. */
+    /** The kind of host in an address. The host is the text before the last colon. */
     public enum HostKind {
         /** The host is empty, or there is no colon. */
         MISSING,
@@ -24,9 +24,11 @@ public record AddressSyntax(HostKind kind, String host, String portText) {
         IPV6,
         /** Brackets around something that is not an IPv6 address. */
         INVALID_IPV6,
-        /** Colons without brackets. */
+        /** A host that contains colons, like an IPv6 address, but is not in brackets. */
         UNBRACKETED_IPV6,
-        /** Anything else. Its characters are not checked. */
+        /**
+         * A host that is none of the other kinds counts as a name. Its characters are not checked.
+         */
         NAME
     }
 
@@ -37,7 +39,7 @@ public record AddressSyntax(HostKind kind, String host, String portText) {
             Pattern.compile("(?<six>[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)(%[A-Za-z0-9]+)?");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,9}");
 
-    /** Splits a text. Does no DNS lookup. */
+    /** Splits an address into host and port. Does no DNS lookup. */
     public static AddressSyntax of(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) return new AddressSyntax(HostKind.MISSING, "", "");

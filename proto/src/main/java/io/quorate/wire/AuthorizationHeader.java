@@ -14,7 +14,7 @@ public final class AuthorizationHeader {
 
     private AuthorizationHeader() {}
 
-    /** The header's value for a secret. */
+    /** The value of the authorization header that carries this secret. */
     public static String text(String secret) {
         return SCHEME + secret;
     }

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public final class BackupFrame {
 
-    /** The latest version of the frame. It lists the groups besides group 1. */
+    /** The latest version of the format. Its header lists the groups other than group 1. */
     public static final int VERSION_GROUPS = 2;
 
     /** The size of a {@link #sha256} hash. */
@@ -50,7 +50,7 @@ public final class BackupFrame {
 
     /**
      * Writes the header. A backup of several groups also gets a random id, so that two backups
-     * differ even if their snapshots of group 1 are equal.
+     * differ even if they begin with the same snapshot, that of group 1.
      */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {
@@ -88,7 +88,10 @@ public final class BackupFrame {
 
         IOException unknownVersion(int version);
 
-        /** A manifest or the list of groups has an impossible length. */
+        /**
+         * The error for an invalid length of a snapshot's manifest or of the backup's list of
+         * groups.
+         */
         IOException badLength(String what, int length);
 
         IOException extraBytes();
@@ -114,7 +117,9 @@ public final class BackupFrame {
                     };
         }
 
-        /** The groups whose parts follow that of group 1, in their order. */
+        /**
+         * The numbers of the groups that the backup holds after group 1, in the order of the file.
+         */
         public List<Integer> otherGroups() {
             ByteBuffer list = ByteBuffer.wrap(groupList.orElse(new byte[0]));
             List<Integer> groups = new ArrayList<>();

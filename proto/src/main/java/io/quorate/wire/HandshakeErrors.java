@@ -15,7 +15,7 @@ import javax.net.ssl.SSLException;
 /** Says why a client's TLS handshake failed, in the same words for the JDK and for BoringSSL. */
 public final class HandshakeErrors {
 
-    /** How each description begins. */
+    /** The prefix of every message that describes a failed handshake. */
     public static final String PREFIX = "TLS: ";
 
     private static final int CAUSES_MAX = 16;

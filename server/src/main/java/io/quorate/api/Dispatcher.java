@@ -278,7 +278,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /**
          * Authorizes an open stream again. For a watch it checks only the credential: the replica
-         * itself ends a watch at the exact revision at which it loses its right.
+         * itself ends a watch at the exact revision at which the user loses read permission.
          */
         @Override
         public void reauthorize() {

@@ -61,7 +61,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private final Queue<Q> requests = new ArrayDeque<>(1);
     private Optional<Listener<Q>> service = Optional.empty();
 
-    /** The status of a call that has ended, while its caller still holds unread responses. */
+    /** The final status of an ended call, held back until the caller has read all responses. */
     private Optional<Status> unreadEnd = Optional.empty();
 
     private long requested;

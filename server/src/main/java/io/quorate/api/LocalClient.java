@@ -40,8 +40,8 @@ public final class LocalClient {
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
 
     /**
-     * @param services the services of the client port
-     * @param tracerFactories the tracers of the client port
+     * @param services the gRPC services that the node offers to network clients
+     * @param tracerFactories the tracers of network clients' calls, which also trace local calls
      */
     public LocalClient(
             EventLoop loop,

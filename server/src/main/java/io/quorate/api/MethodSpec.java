@@ -45,7 +45,8 @@ public record MethodSpec<Q>(
      * The keyspaces that a request names, which determine its route. If they are in several groups,
      * the request goes to the lowest-numbered one.
      *
-     * @param mayBeRing false if the request goes to group 1 even when it names a quorum keyspace
+     * @param mayBeRing whether the request may be routed to a quorum keyspace. If not, a request
+     *     that names one goes to group 1
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 

@@ -114,14 +114,15 @@ public final class Router {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Do not route exactly-once writes or session requests by keyspace. A client id is valid in
-        // only one group, and the Java client 0.1.0 assumes that all revisions in a session are
-        // group 1's. Group 1 gets these requests. If the keyspace is elsewhere, its error tells the
-        // client which header to set.
+        // Send exactly-once writes and session requests to group 1 instead of routing them by
+        // keyspace. A client id is valid in only one group, and the Java client 0.1.0 assumes that
+        // all revisions in a session are group 1's. If another group has the keyspace, group 1
+        // returns an error that tells the client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Never route a Java client (recognized by its cluster header) to a quorum keyspace. That
-        // client must first learn from group 1's refusal that the keyspace is one. Only then does
-        // it send quorum options and causal contexts.
+        // Do not route a Java client's request, recognized by its cluster header, to a quorum
+        // keyspace. Group 1 refuses it instead, which tells the client the keyspace's kind. Only
+        // then does the client send the quorum options and causal contexts that such a keyspace
+        // needs.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }
@@ -137,8 +138,8 @@ public final class Router {
     }
 
     /**
-     * The group or ring for the request's keyspaces; empty if the routing table has no entry, as
-     * for all keyspaces in group 1.
+     * The group or quorum keyspace that serves the request's keyspaces. Empty if the routing table
+     * does not list them; it never lists the keyspaces of group 1, the default group.
      */
     Optional<GroupId> locate(Target target) {
         return lowest(target)
@@ -148,8 +149,8 @@ public final class Router {
     }
 
     /**
-     * Of the request's keyspaces, the one in the lowest-numbered group. An unknown keyspace counts
-     * as in group 1.
+     * The request's keyspace whose group has the lowest number. An unknown keyspace is treated as
+     * belonging to group 1.
      */
     private Optional<String> lowest(Target target) {
         List<String> names = target.keyspaces();
@@ -211,7 +212,7 @@ public final class Router {
         Group group = groups.get(id);
         if (group != null) return group;
         if (directory.get().hasEnded(id)) throw KeyspaceErrors.deleted();
-        // The group may be too new for this node to know, so send a retryable error.
+        // This node may not have learned of a newly created group yet, so send a retryable error.
         throw errors(id).of(new Failure.NotLeader(Optional.empty()));
     }
 

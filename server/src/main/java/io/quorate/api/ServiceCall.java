@@ -100,8 +100,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * The tracker of what the call counts toward its user's limits. If the call has none yet, this
-     * gets one from {@code first}, and keeps it.
+     * The tracker that counts this call toward its user's limits. If the call has no tracker yet,
+     * takes one from {@code first} and keeps it.
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();

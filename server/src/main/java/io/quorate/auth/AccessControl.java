@@ -84,9 +84,9 @@ public final class AccessControl {
     private long awaitedIndex;
 
     /**
-     * @param firstGroup takes the requests to the replica of group 1
-     * @param staleMax how long the node keeps authorizing without a leader of group 1; empty for no
-     *     limit
+     * @param firstGroup passes requests to the local replica of group 1, which stores the users
+     * @param staleMax how long the node keeps authorizing calls while group 1 has no leader; empty
+     *     for no limit
      * @param passwordRounds the hash iterations for each new password
      */
     public AccessControl(
@@ -112,7 +112,10 @@ public final class AccessControl {
         areUsersOn = rights.first().isEnabled();
     }
 
-    /** Sets group 1's engine as the source of the members and the leader. */
+    /**
+     * Sets the consensus engine from which access control learns the cluster's members and leader.
+     * It is that of group 1, which holds the cluster's metadata.
+     */
     public void follow(EngineView first) {
         cluster = Optional.of(first);
     }
@@ -235,7 +238,7 @@ public final class AccessControl {
         return areUsersOn;
     }
 
-    /** Refuses anonymous callers. To be called before the first call. */
+    /** Makes this node refuse anonymous callers. Call it before the first request is served. */
     public void requireUsers() {
         requiresUsers = true;
     }
@@ -262,7 +265,10 @@ public final class AccessControl {
         return limiter;
     }
 
-    /** Whether this node knows a leader of group 1 and keeps applying what that commits. */
+    /**
+     * Whether this node knows the leader of group 1, which holds the users, and has applied all
+     * entries that were committed at the last successful check.
+     */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)
             return false;

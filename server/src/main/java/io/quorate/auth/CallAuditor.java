@@ -28,7 +28,7 @@ final class CallAuditor implements AuditedCall.Origin {
         this.authorizer = authorizer;
     }
 
-    /** Starts the call, or refuses it if it must be audited and the log is not writable. */
+    /** Starts the call, or refuses it if it must be audited and the audit log is not writable. */
     <Q, A> ServerCall.Listener<Q> start(
             AccessPolicy policy,
             ServerCall<Q, A> call,

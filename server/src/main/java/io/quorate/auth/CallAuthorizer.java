@@ -43,9 +43,9 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller seems to lack a right, but only a later check may refuse the request. This
-         * node first catches up with the leader, in case the right was just granted, and then lets
-         * the call go on.
+         * The caller seems to lack a right, but a later check decides: the request may be a retry
+         * of a write that is already applied, for example. This node catches up with the leader, in
+         * case the right was just granted, and then lets the call go on.
          */
         record Doubtful() implements Verdict {}
 
@@ -67,7 +67,7 @@ public final class CallAuthorizer {
 
     private long authorizedVersion;
 
-    /** Whether the credential has been accepted, and its user stored in the permit. */
+    /** Whether the call's credential has been accepted, and its user recorded in {@code permit}. */
     private boolean isIdentified;
 
     CallAuthorizer(
@@ -92,7 +92,7 @@ public final class CallAuthorizer {
         return permit.group();
     }
 
-    /** Moves the call to the group of the keyspace that its request names. */
+    /** Sets the group that the call was routed to: that of the keyspace which its request names. */
     public void setGroup(GroupId routed) {
         permit.setGroup(routed);
     }
@@ -125,8 +125,8 @@ public final class CallAuthorizer {
                         authenticator.read(
                                 header(headers), remote, permit.address(), refused, accept);
                 };
-        // A new member may not know yet that authentication is on, so it catches up rather than
-        // ignore a credential.
+        // A new member may not know yet that authentication is on. If the call has a credential,
+        // catch up with the leader first, so that the credential is not wrongly ignored.
         boolean mayBeOn =
                 !areUsersOn()
                         && !node.sync().hasCaughtUp()
@@ -162,8 +162,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the call must be authorized again, because the rights have changed or are too stale,
-     * or its token has expired.
+     * Whether the call must be authorized again: users or permissions have changed, this node's
+     * copy of them is too stale, or the call's token has expired.
      */
     public boolean isOutdated() {
         return authorizedVersion != accounts().version()
@@ -171,7 +171,10 @@ public final class CallAuthorizer {
                 || node.sync().isTooStale();
     }
 
-    /** Records that a request was admitted, which fixes the caller's identity. */
+    /**
+     * Records that a request of this call was admitted. From now on, the caller's identity must not
+     * change.
+     */
     public void admitted() {
         isBound = true;
         if (areUsersOn()
@@ -207,7 +210,7 @@ public final class CallAuthorizer {
                 .flatMap(caller -> node.ownChanges().take(Long.toString(caller.user())));
     }
 
-    /** The caller, if per-user limits apply to it: not to root, and not at the peer port. */
+    /** The caller, if per-user limits apply to it. Root and calls on the peer port are exempt. */
     private Optional<Caller> limitedCaller() {
         if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
         Predicate<Privileges> isRoot = user -> user.has(Right.ROOT);
@@ -223,9 +226,10 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes the call, and one of its requests if that has arrived.
+     * Authorizes the call, and also the request if one is given.
      *
-     * @param permissions checks a request, for the policies that depend on what it names
+     * @param permissions checks the request, if the method's access policy depends on the request's
+     *     contents
      */
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
@@ -235,9 +239,8 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse to enable authentication in open mode, which gives root's rights to anonymous
-        // callers only. This node is configured to refuse those, so nobody could sign in or add a
-        // user.
+        // Open mode gives root's rights to anonymous callers only, and this node is configured to
+        // refuse anonymous callers. So refuse to enable it: nobody could sign in or add a user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -301,8 +304,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes a caller with only a node certificate. A joining node must be able to ask for the
-     * status, but a node that is not a member sees no more than anonymous.
+     * Authorizes a caller that has only a node certificate. A node that is not a member is treated
+     * as the anonymous user. It is not simply refused, because a joining node must be able to ask
+     * for the status.
      */
     private Verdict ofNodeAsClient() {
         if (node.isMember(remote)) return ofNode();

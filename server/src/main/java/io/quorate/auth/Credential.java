@@ -23,7 +23,8 @@ sealed interface Credential {
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
     /**
-     * @param sha256 the key's hash in hex, because a string caches its hash code
+     * @param sha256 the API key's SHA-256 in hex. It is a string because a string caches its {@code
+     *     hashCode()}, which speeds up map lookups
      */
     record ApiKey(String sha256) implements Credential {
 

@@ -73,8 +73,8 @@ public final class KnownRights {
     }
 
     /**
-     * The users and roles for a call to a group: group 1's, or this group's copy if that is newer.
-     * Either replica on this node may lag.
+     * The users and roles by which to authorize a call to a group. Group 1 holds the original and
+     * other groups hold copies. Either may lag on this node, so this returns the newer one.
      */
     Accounts newest(GroupId group) {
         return group.isFirst() ? first() : first().orNewer(ofOtherGroup(group));
@@ -102,12 +102,15 @@ public final class KnownRights {
         return group.isFirst() ? first.isPresent() : otherGroups.containsKey(group);
     }
 
-    /** Whether group 1 has applied a keyspace with this name. */
+    /** Whether this node's applied state of group 1 has a keyspace with this name. */
     public boolean hasKeyspace(String name) {
         return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
     }
 
-    /** The id of the named keyspace, as resolved for a call to the given group. */
+    /**
+     * Looks up a keyspace's id by name: first in the given group, then in group 1's list of all
+     * keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
+     */
     int keyspace(GroupId group, String name) {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
         Optional<Keyspace> own = group.isFirst() ? Optional.empty() : keyspaceOf(group);
@@ -127,7 +130,10 @@ public final class KnownRights {
                 || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
     }
 
-    /** The keyspaces whose groups on this node have not yet applied this accounts version. */
+    /**
+     * The keyspaces whose group on this node has not yet applied this version of the users and
+     * roles.
+     */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
                 .filter(

@@ -42,8 +42,8 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user. It uses the access policy of the status call, so that the console
-     * still opens at a node that has long had no leader, and refuses most other calls.
+     * Requires a signed-in user, by the same access policy as the status call. A node that has long
+     * had no leader refuses most other calls, and the console must still open on such a node.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);

@@ -30,14 +30,17 @@ public final class Passwords {
 
     private static final long BUSY_MILLIS = 1_000;
 
-    /** One attempt that needs the slow hash. */
+    /** A sign-in attempt whose password is in no cache, so checking it needs the slow hash. */
     private record Guess(Bytes hmac, String password, String hash, String address) {}
 
     private final int rounds;
     private final CryptoWorker worker;
     private final Throttle throttle;
 
-    /** Caches correct passwords: maps a stored hash to an HMAC under this process's own key. */
+    /**
+     * Caches verified passwords, to skip the slow hash. Maps a stored password hash to an HMAC of
+     * the correct password. The HMAC key is random and known only to this process.
+     */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /**
@@ -134,7 +137,7 @@ public final class Passwords {
                 });
     }
 
-    /** Ends a check, and returns the callers that wait for it. */
+    /** Ends the check of a password, and returns the callbacks that wait for its result. */
     private List<Consumer<Boolean>> end(Guess guess) {
         waiting.compute(
                 Throttle.network(guess.address), (_, count) -> count == 1 ? null : count - 1);

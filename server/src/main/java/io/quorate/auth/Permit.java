@@ -110,7 +110,8 @@ public final class Permit {
     }
 
     /**
-     * Wraps a command with its caller while authentication is on, so that the log carries the user.
+     * While authentication is on, adds the caller's identity to a command, so that the log entry
+     * records the user.
      */
     public Command bind(Command command) {
         return caller.isPresent() && known.newest(group).isEnabled()

@@ -127,8 +127,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this is a read that a backup makes in a quorum keyspace, to find a replica with
-     * complete data. The backup right suffices for it, because a snapshot shows all keys anyway.
+     * Whether this read is part of a backup, which looks for a quorum keyspace's replica that has
+     * all data. The permission to make backups is enough for it, as a backup reveals all keys
+     * anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);

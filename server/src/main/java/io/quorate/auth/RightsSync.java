@@ -12,14 +12,17 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks how current this node's users and rights are, and catches up with the leader of group 1.
- * Runs on the event loop.
+ * Tracks how up to date this node's copy of the users and rights is. Refreshes it by catching up
+ * with the leader of group 1, which stores them. Runs on the event loop.
  */
 public final class RightsSync {
 
     public interface Listener {
         /**
-         * @param isCurrent whether this node now has all that was committed when it was asked
+         * Called when the attempt to catch up ends.
+         *
+         * @param isCurrent whether this node now has every change of users and rights that was
+         *     committed before the request to catch up
          */
         void caughtUp(boolean isCurrent);
     }
@@ -28,8 +31,9 @@ public final class RightsSync {
     private static final int WAITING_MAX = 2_048;
 
     /**
-     * The limit on the bytes of streamed requests that wait for a catch-up. No other memory budget
-     * counts them. The last request admitted may exceed the limit.
+     * The most bytes of streamed requests that may wait while this node updates its users and
+     * rights from the leader. No other memory budget counts them. The last request admitted may
+     * exceed the limit.
      */
     static final int WAITING_BYTES_MAX = 4 << 20;
 
@@ -45,7 +49,8 @@ public final class RightsSync {
     private volatile boolean isTooStale;
 
     /**
-     * @param staleMax how long to keep authorizing without a leader; empty for no limit
+     * @param staleMax how long the node keeps authorizing calls while group 1, which stores the
+     *     users, has no leader; empty for no limit
      */
     public RightsSync(
             Executor loop,
@@ -60,15 +65,18 @@ public final class RightsSync {
     }
 
     /**
-     * Catches up by a linearizable read of group 1. All callers that ask while a read is in flight
-     * share the next read, so refused calls cannot flood the replica's queue.
+     * Brings this node's users and permissions up to date, by a linearizable read of group 1, which
+     * stores them. All callers that ask while a read is in flight share the next read, so denied
+     * calls cannot flood the replica's queue.
      */
     public void catchUp(Listener listener) {
         catchUp(0, listener);
     }
 
     /**
-     * @param bytes the size of the request that the listener holds meanwhile
+     * Catches up with group 1, and then calls the listener.
+     *
+     * @param bytes the size of the request that the listener keeps in memory while it waits
      */
     public void catchUp(int bytes, Listener listener) {
         if (waiting.size() >= WAITING_MAX || (bytes > 0 && waitingBytes >= WAITING_BYTES_MAX)) {

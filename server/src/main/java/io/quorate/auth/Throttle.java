@@ -38,7 +38,7 @@ final class Throttle {
         return new Throttle("attempts to sign in from this address", clock);
     }
 
-    /** Charges an attempt, or else returns its refusal. */
+    /** Uses up one attempt of this address or user. If none is left, returns the error to send. */
     Optional<StatusRuntimeException> take(String source) {
         Optional<StatusRuntimeException> refusal = whyNot(source);
         if (refusal.isEmpty()) charge(source);
@@ -65,7 +65,10 @@ final class Throttle {
                 .orElse(0L);
     }
 
-    /** The rate-limit key of an address or user. IPv6 is cut to /64, which one host may own. */
+    /**
+     * The rate-limit key of an address or user. An IPv6 address is cut to its /64 prefix, because
+     * one host may own that whole prefix.
+     */
     static String network(String source) {
         return source.indexOf(':') < 0
                 ? source

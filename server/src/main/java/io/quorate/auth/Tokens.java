@@ -43,11 +43,11 @@ public final class Tokens {
     static final String PREFIX = "qt_";
 
     public enum Expiry {
-        /** A {@link #LIFETIME} after the sign-in. */
+        /** The token expires one {@link #LIFETIME} after the sign-in. */
         FIXED(PREFIX),
         /**
-         * The token expires a {@link #LIFETIME} after its last use. Each member tracks that by
-         * itself, and counts from the sign-in until the first use there.
+         * The token expires a {@link #LIFETIME} after its last use. Each member tracks only the
+         * uses that it sees itself, and counts from the sign-in until it sees the first.
          */
         SLIDING("qs_");
 
@@ -62,8 +62,8 @@ public final class Tokens {
     private static final int CHARACTERS_MAX = 512;
 
     /**
-     * The limit on queued tokens: about a second of work, and enough for the clients of a member
-     * that has just restarted.
+     * How many tokens may wait to be signed or verified. That is about a second of work, and enough
+     * for the clients that reconnect after this member restarts.
      */
     private static final int WAITING_MAX = 1_024;
 
@@ -89,7 +89,9 @@ public final class Tokens {
     /** The calls that wait for each token to be verified. Thousands may share one token. */
     private final Map<String, List<Waiter>> verifying = new HashMap<>();
 
-    /** The signing key, which the worker generates for the first token. */
+    /**
+     * The key pair that signs tokens. The worker thread generates it when it signs the first token.
+     */
     private volatile Optional<KeyPair> key = Optional.empty();
 
     Tokens(long clusterId, Executor loop, InstantSource clock, LongSupplier nanos) {
@@ -133,8 +135,8 @@ public final class Tokens {
     }
 
     /**
-     * The bytes to sign. They include a sliding token's prefix, so that a fixed token cannot be
-     * turned into a sliding one.
+     * The bytes to sign. For a token with sliding expiry they include its prefix, so that nobody
+     * can turn a token with fixed expiry into a sliding one by changing the prefix.
      */
     private static byte[] signed(RowWriter content, Credential.Token claims) {
         if (claims.expiry() == Expiry.FIXED) return content.done().toArray();

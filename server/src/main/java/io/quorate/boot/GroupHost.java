@@ -155,8 +155,8 @@ final class GroupHost {
     }
 
     /**
-     * Deletes the files of removed groups. On failure it returns false instead of throwing, so that
-     * the remaining groups can still open.
+     * Deletes the files of removed groups. If a deletion fails, returns false instead of throwing,
+     * so that the node can still open its other groups.
      */
     private boolean deleteEnded() throws IOException {
         boolean areAllGone = true;
@@ -221,8 +221,8 @@ final class GroupHost {
     }
 
     /**
-     * Drops the journal records of deleted groups that were never opened, and redivides the file
-     * descriptors among the remaining stores.
+     * Drops the journal records of deleted groups that this process never opened. Then divides the
+     * file descriptors anew among the remaining stores.
      */
     private void purgeEnded() {
         for (GroupId group : List.copyOf(unopened)) {

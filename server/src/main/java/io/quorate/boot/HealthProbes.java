@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
 
     /**
-     * {@code /livez}. The process counts as alive if the loop responds to a read, with any result.
-     * A node that is overloaded, is stopping or has its state replaced refuses reads, and recovers
-     * by itself. A restart would only undo its progress.
+     * {@code /livez}. The process counts as alive if the event loop responds to a read, even with
+     * an error. A node refuses reads while it is overloaded, stopping or replacing its state, but
+     * it recovers by itself. A restart would only undo its progress.
      */
     static CompletionStage<Result> liveness(ReplicaMailbox mailbox) {
         return read(mailbox, ReadLevel.EVENTUAL, Result.Yes::new, _ -> new Result.Yes());
@@ -43,7 +43,10 @@ record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
                 failure -> new Result.No(describe(failure)));
     }
 
-    /** {@code /readyz/any}. Also passes without a quorum, if another keyspace can be served. */
+    /**
+     * The probe {@code /readyz/any}. Unlike normal readiness, it also passes when group 1 has no
+     * quorum, if this node can serve a keyspace outside group 1.
+     */
     CompletionStage<Result> readinessForAnyKeyspace() {
         return CompletableFuture.supplyAsync(health::servesOtherKeyspace, loop)
                 .thenCompose(serves -> serves ? completedStage(new Result.Yes()) : readiness());

@@ -22,7 +22,7 @@ public record HostProcess(
         LongSupplier linesDropped,
         LongSupplier linesSuppressed) {
 
-    /** The process of {@code kvd}, which runs nothing else. */
+    /** A {@code kvd} process, which runs one node and nothing else. */
     public static HostProcess dedicated(Consumer<Throwable> fatal) {
         return new HostProcess(
                 fatal,
@@ -32,7 +32,10 @@ public record HostProcess(
                 Logging::linesSuppressed);
     }
 
-    /** The process of another program, which has its own logging and may run more nodes. */
+    /**
+     * The host process of a node embedded in another program, which has its own logging and may run
+     * more nodes.
+     */
     public static HostProcess shared(NodeId node, Consumer<Throwable> fatal) {
         return new HostProcess(
                 fatal, MemoryBudget.ofEmbeddedNode(), node.name() + "-", () -> 0, () -> 0);

@@ -60,9 +60,9 @@ final class HostedRing extends HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        // Whether this node should stop serving the keyspace because it was
-                        // removed. A node that a standby site's promotion removed keeps serving: it
-                        // may have the only copy.
+                        // Whether this node was removed and should stop serving the keyspace. A
+                        // node that was removed by the promotion of a standby site keeps serving,
+                        // because it may have the only copy of the data.
                         () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
                         () -> rings.limitsOf(id).orElse(location.keyspace().limits()));
     }

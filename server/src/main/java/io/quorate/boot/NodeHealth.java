@@ -110,7 +110,10 @@ final class NodeHealth {
         return Optional.of("this node is catching up in " + String.join(", ", names));
     }
 
-    /** Whether clients of some keyspace outside group 1 can be served here. */
+    /**
+     * Whether this node can serve at least one keyspace that is stored outside group 1, the
+     * metadata group.
+     */
     boolean servesOtherKeyspace() {
         if (scheduler.isRefusing() || whyNotReady().isPresent()) return false;
         return reconciler.directory().locations().stream()

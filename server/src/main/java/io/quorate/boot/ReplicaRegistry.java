@@ -76,7 +76,7 @@ final class ReplicaRegistry {
         return Optional.ofNullable(replicas.get(group));
     }
 
-    /** The replica of group 1, which is added before the loop starts. */
+    /** The replica of group 1, which every node has. It is added before the event loop starts. */
     HostedGroup first() {
         return (HostedGroup) replicas.get(GroupId.FIRST);
     }
@@ -120,7 +120,7 @@ final class ReplicaRegistry {
                 .reduce(StoreStats::plus);
     }
 
-    /** Reads the statistics of all replicas whose keyspaces exist. On the loop. */
+    /** Reads the statistics of all replicas whose keyspaces exist. Call on the event loop. */
     NodeStats nodeStats(SwimStatus liveness, TxnStats txns, StandbyStatus standby) {
         var groups = new ArrayList<GroupSample>();
         var rings = new ArrayList<RingSample>();

@@ -34,7 +34,9 @@ final class ServingGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingGate.class);
 
-    /** The delay before a failed write of the status is retried. */
+    /**
+     * The delay before retrying a failed write of whether the members accept this data directory.
+     */
     static final long RETRY_SECONDS = 5;
 
     private final KvdConfig config;
@@ -77,15 +79,18 @@ final class ServingGate {
         return current instanceof DataDirStatus.Refused;
     }
 
-    /** Registers a group's watches, so that they are stopped too if this node is refused. */
+    /**
+     * Registers a group's watches, so that they are stopped if the other members refuse this node's
+     * data directory.
+     */
     void register(WatchHub hub) {
         watches.add(hub);
         if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
     }
 
     /**
-     * Tells group 1 if the other members have accepted this node's data directory, so that a new
-     * cluster can hold its first election at once.
+     * If the other members have accepted this node's data directory, tells the local replica of the
+     * metadata group (group 1). A new cluster can then hold its first election at once.
      */
     void announceAcceptance() {
         if (current instanceof DataDirStatus.Confirmed)

@@ -108,7 +108,10 @@ final class StandbyWiring implements StandbyHost {
         };
     }
 
-    /** Runs the standby driver and applies any change of fencing, in each event loop iteration. */
+    /**
+     * Runs the standby driver, in each event loop iteration. Tells the servers when this node
+     * becomes fenced (limited to eventual reads) or stops being fenced.
+     */
     void run(long nowNanos, GrpcServers servers) {
         driver.run(nowNanos);
         Optional<String> fence = driver.fence();

@@ -7,7 +7,10 @@ import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.command.Rejection;
 
-/** Translates refusals that concern users to gRPC statuses. None says whether a keyspace exists. */
+/**
+ * Translates authentication and authorization failures to gRPC statuses. No status reveals whether
+ * a keyspace exists.
+ */
 public final class AccessErrors {
 
     private static final long AUDIT_RETRY_AFTER_MS = 1_000;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * table, and have a comment that says so.
  */
 public enum ApiError {
-    // Leaders and members.
+    // Errors about the leader, or the state of a member.
     NOT_LEADER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409, EtcdError.NO_LEADER),
     NO_LEADER(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503, EtcdError.NO_LEADER),
     NOT_CONFIRMED(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
@@ -35,21 +35,21 @@ public enum ApiError {
     WRONG_CLUSTER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
     MEMBER_UNREACHABLE(Code.UNAVAILABLE, NOT_DONE, 0, 503),
 
-    // Requests and limits.
+    // Invalid requests and exceeded limits.
     INVALID(Code.INVALID_ARGUMENT, NOT_DONE, 0, 400),
     UNSUPPORTED(Code.UNIMPLEMENTED, NOT_DONE, 0, 400),
     TOO_LARGE(Code.FAILED_PRECONDITION, NOT_DONE, 0, 413, EtcdError.TOO_LARGE),
     OVERLOADED(Code.RESOURCE_EXHAUSTED, NOT_DONE, RETRY_AFTER_MS, 429, EtcdError.TOO_MANY_REQUESTS),
     NO_SPACE(Code.RESOURCE_EXHAUSTED, NOT_DONE, 0, 507, EtcdError.NO_SPACE),
 
-    // Changes of the members or of the leader.
+    // Errors of membership changes and leadership transfers.
     CHANGE_IN_PROGRESS(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503),
     WOULD_LOSE_QUORUM(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
     WOULD_LOSE_SOUND_MAJORITY(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
     UNFIT_CHANGE(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
     NOT_HANDED_OVER(Code.UNAVAILABLE, NOT_DONE, 0, 503),
 
-    // Revisions and sessions.
+    // Errors about revisions and sessions.
     FUTURE_REVISION(Code.OUT_OF_RANGE, NOT_DONE, 0, 400, EtcdError.FUTURE_REVISION),
     COMPACTED(Code.OUT_OF_RANGE, NOT_DONE, 0, 410, EtcdError.COMPACTED),
     BEHIND(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503),
@@ -57,7 +57,7 @@ public enum ApiError {
     OTHER_EPOCH(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
     FUTURE_FLOOR(Code.OUT_OF_RANGE, NOT_DONE, 0, 400),
 
-    // Exactly-once writes, leases, locks and transactions.
+    // Errors of exactly-once writes, leases, locks and transactions.
     CLIENT_UNKNOWN(Code.NOT_FOUND, NOT_DONE, 0, 404),
     SEQUENCE_SKIPPED(Code.ABORTED, NOT_DONE, RETRY_AFTER_MS, 503),
     ANSWER_NOT_KEPT(Code.OUT_OF_RANGE, DONE, 0, 504, EtcdError.TIMED_OUT),
@@ -74,7 +74,7 @@ public enum ApiError {
     SIBLINGS_FULL(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
     OVERFLOW(Code.OUT_OF_RANGE, NOT_DONE, 0, 400),
 
-    // Users.
+    // Errors of authentication, permissions and user accounts.
     UNAUTHENTICATED(Code.UNAUTHENTICATED, NOT_DONE, 0, 401, EtcdError.INVALID_TOKEN),
     PERMISSION_DENIED(Code.PERMISSION_DENIED, NOT_DONE, 0, 403, EtcdError.DENIED),
     USERS_OFF(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409, EtcdError.AUTH_OFF),

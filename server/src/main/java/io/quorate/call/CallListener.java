@@ -24,7 +24,7 @@ public interface CallListener {
     enum Shape {
         /** One request, one response. */
         UNARY,
-        /** Open for as long as the client wants. */
+        /** A streaming call, which stays open for as long as the client wants. */
         STREAM
     }
 
@@ -82,7 +82,7 @@ public interface CallListener {
     }
 
     /**
-     * Reports a refusal that cannot be inferred from the status code passed to {@link #handled}.
+     * Reports why a call was refused, if the status code passed to {@link #handled} does not tell.
      */
     default void refused(Refusal reason) {}
 }

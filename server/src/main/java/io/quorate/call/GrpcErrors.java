@@ -49,7 +49,10 @@ public final class GrpcErrors {
     private final GroupId group;
     private final String ofGroup;
 
-    /** Creates the error translator for group 1, and for the node as a whole. */
+    /**
+     * Creates the translator of failures to gRPC errors for group 1, the default group. It also
+     * serves calls that concern the whole node.
+     */
     public GrpcErrors(PeerDirectory directory) {
         this(directory, GroupId.FIRST);
     }
@@ -255,9 +258,9 @@ public final class GrpcErrors {
     }
 
     /**
-     * The error for a client that has seen a later epoch (a count of restores and site promotions)
-     * than this member. Either this member lags, or another site has replaced its site. Another
-     * member may serve the client.
+     * The error for a client that has seen a later epoch than this member. The epoch rises at each
+     * restore or failover to a standby site. So this member either lags, or is in a site that was
+     * replaced. Another member may be able to serve the client.
      */
     public static StatusRuntimeException epochNotReached(long epoch) {
         return ApiError.NO_LEADER.notDone(
@@ -328,7 +331,10 @@ public final class GrpcErrors {
         return message.substring(0, message.offsetByCodePoints(0, MESSAGE_CHARACTERS_MAX)) + "...";
     }
 
-    /** Adds the response header (receipt) to an error that says the operation was done. */
+    /**
+     * If the error means "the write was applied, but its result is lost", adds the write's response
+     * header, from which the client learns the revision.
+     */
     public static StatusRuntimeException withReceipt(
             StatusRuntimeException status, Supplier<ResponseHeader> receipt) {
         ErrorDetail detail = detail(status);
@@ -362,7 +368,10 @@ public final class GrpcErrors {
         }
     }
 
-    /** The typed detail of a failure of Quorate's API; the default instance for any other. */
+    /**
+     * The {@code ErrorDetail} attached to an error of Quorate's API; an empty one for any other
+     * error.
+     */
     public static ErrorDetail detailOf(Throwable failure) {
         Status rpc = StatusProto.fromThrowable(failure);
         return rpc == null || rpc.getDetailsCount() == 0

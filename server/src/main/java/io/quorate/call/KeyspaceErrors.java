@@ -64,7 +64,10 @@ public final class KeyspaceErrors {
                 detail -> detail.setRoute(route));
     }
 
-    /** Redirects a client to a keyspace's last known group, if no majority can confirm it. */
+    /**
+     * Redirects a client to a keyspace's last known group, marked as unconfirmed. Used when no
+     * majority is available to confirm the keyspace's location.
+     */
     public static StatusRuntimeException lastKnownIn(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
     }
@@ -111,7 +114,10 @@ public final class KeyspaceErrors {
                         + ": use a consensus keyspace; not done");
     }
 
-    /** The error at a removed node. As for a consensus keyspace, clients try another member. */
+    /**
+     * The error for a call that reaches a node which was removed from the cluster. It makes clients
+     * try another member, as they do for a consensus keyspace.
+     */
     public static StatusRuntimeException nodeRemoved() {
         return ApiError.NO_LEADER.notDone("this node was removed from the cluster");
     }

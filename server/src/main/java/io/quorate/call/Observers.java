@@ -9,7 +9,9 @@ public final class Observers {
 
     private Observers() {}
 
-    /** An observer for code that only reports failures to it. */
+    /**
+     * An observer that ignores responses and completion, and passes failures to {@code onError}.
+     */
     public static StreamObserver<Void> ofFailure(Consumer<Throwable> onError) {
         return of(_ -> {}, onError);
     }

@@ -10,7 +10,7 @@ public final class RejectionErrors {
 
     private RejectionErrors() {}
 
-    /** The status for a rejection, which is also reported to a listener. */
+    /** Converts a rejected command's reason to a gRPC error, and reports it to the listener. */
     public static StatusRuntimeException status(Rejection objection, CallListener calls) {
         StatusRuntimeException status = status(objection);
         calls.commandRejected(GrpcErrors.detail(status).getReason().name());

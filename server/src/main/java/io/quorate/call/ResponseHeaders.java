@@ -36,8 +36,8 @@ public final class ResponseHeaders {
     }
 
     /**
-     * Creates a header builder that knows no other groups, and assumes epoch 0. A restore raises
-     * the epoch, so after one this builder must not be used for the writes of sessions.
+     * Creates a header builder that knows no other groups, and assumes epoch 0, that is, a cluster
+     * that was never restored. After a restore, it must not be used for a session's writes.
      */
     public ResponseHeaders(LocalNodeInfo self, GroupId group) {
         this(self, group, () -> Directory.EMPTY, () -> 0);
@@ -45,7 +45,7 @@ public final class ResponseHeaders {
 
     /**
      * @param directory the newest keyspace directory that this node has seen
-     * @param epoch the group's epoch on this node
+     * @param epoch how many restores and disaster failovers the group has had, as this node knows
      */
     public ResponseHeaders(
             LocalNodeInfo self, GroupId group, Supplier<Directory> directory, LongSupplier epoch) {
@@ -137,7 +137,9 @@ public final class ResponseHeaders {
         return ofWrite(position, revision, Optional.empty());
     }
 
-    /** The header for a write that changed nothing. The session counts it as a read. */
+    /**
+     * The response header for a write that changed nothing. The session token records it as a read.
+     */
     public ResponseHeader ofNoChange(
             ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
         return ofCommand(position, revision, session, SessionTokenState::afterRead);
@@ -199,7 +201,10 @@ public final class ResponseHeaders {
         return ofEpoch(position.epoch()).setTerm(position.term()).setRevision(revision);
     }
 
-    /** A header without term and revision, as for a ring, which has neither. */
+    /**
+     * A response header with the epoch (restore generation) but no term or revision, as for a
+     * quorum keyspace, which has neither.
+     */
     public ResponseHeader.Builder ofEpoch(long epoch) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)

@@ -155,9 +155,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * If the token is full, drops the entries of deleted groups. The entry of the highest-numbered
-     * group always stays: a member that does not know that number can tell that its keyspace
-     * directory is out of date.
+     * If the token is full, drops the entries of deleted groups, except that of the token's highest
+     * group number. A member that has not heard of that group can tell from it that its own list of
+     * keyspaces is out of date.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -208,8 +208,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * The session's floor (the writes that it must see) in this call's ring. Throws a gRPC error if
-     * the token has no room for another ring.
+     * The writes that the session must see in this call's quorum keyspace. Throws a gRPC error if
+     * the keyspace is new to the token, and the token has no room for it.
      */
     public RingFloor inRing() {
         SessionFloors floors = floors();
@@ -223,7 +223,10 @@ public final class SessionTokenState {
                         + " quorum keyspaces: begin another one; not done");
     }
 
-    /** The session's token, with a new floor (the writes that it must see) for this call's ring. */
+    /**
+     * Returns the session's token, updated for this call's quorum keyspace. {@code floor} holds the
+     * writes that the session must see in that keyspace from now on.
+     */
     public ByteString withRing(long ringEpoch, RingFloor.Builder floor) {
         return sealed(
                 floors().toBuilder()
@@ -241,9 +244,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error unless the session belongs to this epoch, that is, no restore or site
-     * promotion lies between them. Those may lose writes. If a write moved the session into the new
-     * epoch, the session would never notice that its earlier writes are gone.
+     * Throws a gRPC error unless the session belongs to the given epoch. A restore or a site
+     * promotion starts a new epoch, and may lose writes. If a session could go on writing in the
+     * new epoch, it would never notice that its earlier writes are gone.
      */
     public void requireEpoch(long here) {
         if (epoch > here) throw GrpcErrors.epochNotReached(epoch);
@@ -286,7 +289,10 @@ public final class SessionTokenState {
         }
     }
 
-    /** Whether the session has used a group or ring whose number is higher than {@code last}. */
+    /**
+     * Whether the session has used a consensus group or quorum keyspace whose group number is
+     * higher than {@code last}.
+     */
     public boolean usesGroupAfter(GroupId last) {
         SessionFloors floors = floors();
         return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
@@ -328,8 +334,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * The token's floors (read and write revisions per group), with this group's replaced.
-     * Unchanged if {@code now} is from an earlier epoch than the token.
+     * The token's read and write revisions for each group, with this group's set to {@code read}
+     * and {@code write}. Unchanged if {@code now} is from an earlier epoch than the token.
      */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();

@@ -35,12 +35,15 @@ public final class BudgetShare {
         return new BudgetShare(new Budget(max));
     }
 
-    /** The worst-case total of this many shares: the budget plus their guaranteed minimums. */
+    /**
+     * The most that this many shares of a budget of {@code max} can hold together. One share may
+     * fill the budget, and each of the others still gets its guaranteed minimum.
+     */
     public static long heldMax(long max, int shares) {
         return shares == 0 ? 0 : max + (shares - 1) * (max / GUARANTEED_DIVISOR);
     }
 
-    /** An empty share of the same budget. */
+    /** Creates another share of the same budget, which holds nothing yet. */
     public BudgetShare newShare() {
         return new BudgetShare(budget);
     }
@@ -53,7 +56,10 @@ public final class BudgetShare {
         held = amount;
     }
 
-    /** The most that this share may hold: what the others leave, or its guaranteed minimum. */
+    /**
+     * The most that this share may hold: the part of the budget that other shares do not hold, but
+     * at least a guaranteed minimum.
+     */
     public long capacity() {
         return Math.max(budget.max - (budget.held - held), budget.max / GUARANTEED_DIVISOR);
     }

@@ -17,17 +17,23 @@ public final class PeerBudgetShares {
         this.ofNode = ofNode;
     }
 
-    /** Creates per-peer budgets, and returns the first group's shares of them. */
+    /**
+     * Creates a budget of size {@code max} for each peer, and returns one group's shares of them.
+     * Further groups get their shares from {@code newShares}.
+     */
     public static PeerBudgetShares of(long max) {
         return new PeerBudgetShares(max, new TreeMap<>());
     }
 
-    /** Empty shares of the same budgets. Any thread may call this. */
+    /**
+     * Creates another group's shares of the same per-peer budgets, with nothing used yet. Any
+     * thread may call this.
+     */
     public PeerBudgetShares newShares() {
         return new PeerBudgetShares(max, ofNode);
     }
 
-    /** The share of one peer's budget. */
+    /** This group's share of the node's budget for one peer. */
     public BudgetShare to(NodeId peer) {
         return own.computeIfAbsent(
                 peer, _ -> ofNode.computeIfAbsent(peer, _ -> BudgetShare.of(max)).newShare());

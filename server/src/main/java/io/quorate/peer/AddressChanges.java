@@ -59,7 +59,8 @@ final class AddressChanges {
     }
 
     /**
-     * Periodically proposes the new addresses that the log lacks, if this node leads.
+     * If this node leads, periodically proposes a log entry with the members' new addresses that
+     * are not yet recorded.
      *
      * @param isThere whether a member was found at an address that all members can dial
      */
@@ -76,8 +77,9 @@ final class AddressChanges {
     }
 
     /**
-     * Forgets the moves of nodes that are no longer members, and the moves that are committed. A
-     * committed move that stayed here could undo a later change back to the old address.
+     * Forgets the address changes that are committed, and those of nodes that are no longer
+     * members. If a committed change were kept, it could undo a later change back to the old
+     * address.
      */
     private void removeCommitted(Members committed) {
         moves.keySet().retainAll(committed.ids());
@@ -87,7 +89,10 @@ final class AddressChanges {
         }
     }
 
-    /** The new addresses that the log lacks, except those that another member still has. */
+    /**
+     * The members' new addresses that are not yet recorded in the log. Leaves out an address that
+     * another member would still have.
+     */
     private SortedMap<NodeId, String> missing(
             Members members, BiPredicate<NodeId, String> isThere) {
         var missing = new TreeMap<NodeId, String>();

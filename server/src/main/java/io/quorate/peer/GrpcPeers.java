@@ -155,8 +155,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Keeps links to a group's members. A node that group 1 has already removed still votes in this
-     * group, until this group removes it too.
+     * Keeps links to all members of a group, even those already removed from the cluster (group 1).
+     * Such a node still votes in this group until this group removes it too.
      */
     private void connect(GroupId group, Members now) {
         otherGroups.put(group, now);
@@ -208,8 +208,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Called when this node first appears in the log. Records an address change if the logged
-     * address is not its current one.
+     * Called when this node first appears in the membership in the log. If the membership lists it
+     * at another address than its current one, records an address change.
      */
     private void onSelfInLog(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
@@ -234,9 +234,9 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Handles a peer that restarted at an address other than the one in its log.
+     * Handles a peer that restarted at a new address.
      *
-     * @param from the address in its log
+     * @param from its old address, as the membership in the peer's own log records it
      */
     void moved(NodeId peer, String from, String to) {
         Optional<PeerLink> link = linkTo(peer, to);
@@ -293,8 +293,8 @@ public final class GrpcPeers implements Outbox {
      * still need to reach them.
      */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
-        // Ignore the report if this node's log says that its sender was removed, as after a
-        // recovery with --sole-survivor.
+        // Ignore the claim that this node was removed if this node's log says that the sender
+        // itself was removed, as after a recovery with --sole-survivor.
         if (members.isRemoved(by)) return;
         isReportedRemoved = true;
         addresses.forEach(
@@ -321,7 +321,10 @@ public final class GrpcPeers implements Outbox {
                 .allMatch(known -> known == incarnation);
     }
 
-    /** Whether a member answers at this address, and all members can dial the address. */
+    /**
+     * Whether the given member answers at this address, and all members can dial it. They can dial
+     * an IPv6 address only if the cluster supports IPv6.
+     */
     private boolean isAt(NodeId member, String address) {
         Address there = Address.parse(address);
         if (there.isSix() && !supportsIpv6()) return false;
@@ -331,8 +334,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * A group's leader, if it is known and is another node. Empty while this node is isolated
-     * because it may have lost its disk.
+     * A group's leader, if it is known and is another node. Empty while this node takes no part in
+     * the cluster because it may have lost the data on its disk.
      */
     public Optional<Member> otherLeader(EngineView now) {
         if (!lostDiskGuard.participates()) return Optional.empty();
@@ -343,7 +346,7 @@ public final class GrpcPeers implements Outbox {
                 .map(this::withConnectedAddress);
     }
 
-    /** The member, with the address at which it answers. */
+    /** The member, with its address replaced by the one that this node is connected to, if any. */
     private Member withConnectedAddress(Member member) {
         return Optional.ofNullable(links.get(member.id()))
                 .flatMap(PeerLink::connectedAddress)
@@ -403,7 +406,7 @@ public final class GrpcPeers implements Outbox {
                 .toList();
     }
 
-    /** Closes the links for good. On the loop. */
+    /** Closes the connections to all peers permanently. Call it on the event loop. */
     public void close() {
         links.values().forEach(PeerLink::close);
     }

@@ -19,9 +19,10 @@ import java.util.function.Supplier;
 /**
  * Introduces this node to its peers, and decides which peers it accepts.
  *
- * @param status what this node's engine knows of the members
+ * @param status what this node's consensus engine knows of the members
  * @param clusterVersion the version that every member has to support
- * @param isStillNeeded whether a node is accepted although group 1 has removed it
+ * @param isStillNeeded whether to accept a node that was removed from the cluster, for example
+ *     because another consensus group still has it as a member
  */
 record Handshake(
         LocalNodeInfo self,
@@ -33,8 +34,8 @@ record Handshake(
     private static final int PROTOCOL = 1;
 
     /**
-     * The suffix of the error that refuses a node with a different data directory. All releases
-     * send and match this exact text.
+     * The suffix of the error that refuses a known node id whose data directory was replaced. All
+     * releases send and match this exact text.
      */
     private static final String WITHOUT_ITS_DATA =
             "a member without its data may not come back under its old id";
@@ -138,9 +139,9 @@ record Handshake(
     }
 
     /**
-     * The refusal for a peer that has a member's name and address but another cluster id. It says
-     * that the peer has lost its disk. A restored cluster's id depends on its backup, so a member
-     * that restarts on an empty disk computes a different id.
+     * Returns a "lost its disk" refusal for a peer that has a member's name and address, but
+     * another cluster id. This happens in a cluster that was restored from a backup: its id depends
+     * on the backup, so a member that restarts on an empty disk computes a different id.
      */
     private Optional<String> lostDiskOfNonMember(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The candidate addresses of a peer: the one in the log, the one that it has moved to, and the one
- * that its hello advertises. An address only says where to dial. The handshake proves who answers
- * there. Owned by the loop.
+ * The addresses at which a peer may be reachable: the one in the log's membership, the one given by
+ * {@code --moved-to}, and the one that the peer advertises in its handshake. An address only says
+ * where to dial; the handshake proves which node answered. Owned by the event loop.
  */
 final class PeerAddresses {
 
@@ -37,7 +37,9 @@ final class PeerAddresses {
         cursor = all().indexOf(address);
     }
 
-    /** Records the peer's address in the log. Returns whether it is new. */
+    /**
+     * Remembers the address that the replicated log lists for the peer. Returns whether it changed.
+     */
     boolean loggedAt(Address address) {
         if (logged.equals(Optional.of(address))) return false;
         logged = Optional.of(address);
@@ -46,9 +48,9 @@ final class PeerAddresses {
     }
 
     /**
-     * Records the address that the peer advertises. Returns whether it is new. A node that listens
-     * on all interfaces may advertise a loopback address, so that is ignored unless another
-     * candidate is a loopback address too.
+     * Records the address that the peer advertises, and returns whether it is new. A loopback
+     * address is ignored unless the peer is already known by one, because a remote node that
+     * listens on all interfaces may advertise it.
      */
     boolean advertisedAt(Address address) {
         if (advertised.equals(Optional.of(address))) return false;

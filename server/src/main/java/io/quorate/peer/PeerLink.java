@@ -136,10 +136,10 @@ final class PeerLink {
     }
 
     /**
-     * Opens a replacement stream when the connection stops taking new calls. The connection may
-     * soon be closed, because its certificate is no longer trusted. The link must not break
-     * meanwhile: the peer would take that for a dead leader, and writes forwarded to a ring replica
-     * would not be retried.
+     * Opens a replacement stream when the connection stops taking new calls. Such a connection may
+     * soon be closed, because its certificate is no longer trusted. Replacing the stream first
+     * keeps the link to the peer unbroken. After a break, the peer would assume that its leader is
+     * dead, and writes forwarded to a ring replica would not be retried.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;
@@ -172,9 +172,9 @@ final class PeerLink {
     }
 
     /**
-     * Switches to the peer's new address. The peer repeats that address in each hello, but only the
-     * first such hello closes the current connection. Otherwise two peers that answer only at their
-     * old addresses would close each other's connections forever.
+     * Switches to the peer's new address. The peer announces that address in every handshake, but
+     * only the first announcement closes the current connection. If each one did, two peers that
+     * are reachable only at their old addresses would close each other's connections forever.
      */
     void moveTo(Address address) {
         addresses.movedTo(address);

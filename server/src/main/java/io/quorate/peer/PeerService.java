@@ -34,7 +34,10 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
-    /** How many logged refusals are remembered: more than there are members. */
+    /**
+     * How many refused handshakes are remembered, so that a repeated one is not logged again. This
+     * is more than a cluster has members.
+     */
     private static final int LOGGED_REFUSALS_MAX = 64;
 
     private final GrpcPeers peers;

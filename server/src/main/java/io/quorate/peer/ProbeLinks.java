@@ -48,7 +48,7 @@ public final class ProbeLinks {
     private Optional<Prober> prober = Optional.empty();
     private List<NodeId> probed = List.of();
 
-    /** Connects the detector, before the loop starts. */
+    /** Sets the SWIM failure detector. Call this before the event loop starts. */
     public void attach(Prober detector) {
         prober = Optional.of(detector);
     }

@@ -138,9 +138,9 @@ final class AdmissionControl {
     }
 
     /**
-     * Whether the change adds a member while a restored quorum keyspace has no replicas assigned
-     * yet. Only the members that restored the backup have its rows, so replicas on new members
-     * would be empty.
+     * Whether the change adds a member while a quorum keyspace restored from a backup has no
+     * replicas assigned yet. The new member could become a replica, but would be empty: only the
+     * members that restored the backup have the rows.
      */
     private boolean couldPlaceRingOnNewcomer(TargetMembership target) {
         Members members = engineView.members();

@@ -88,7 +88,7 @@ final class Applier {
         work = 0;
     }
 
-    /** Whether this turn may apply another batch. */
+    /** Whether another batch of entries may be applied in this event loop iteration. */
     boolean isDue(long nowNanos) {
         return !delay.isActive(nowNanos) && hasTime();
     }

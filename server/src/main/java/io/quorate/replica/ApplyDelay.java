@@ -32,13 +32,16 @@ final class ApplyDelay {
     private long endNanos;
 
     /**
-     * @param isStateNeeded whether anybody waits for the state to change
+     * @param isStateNeeded whether anything waits for committed entries to be applied
      */
     ApplyDelay(BooleanSupplier isStateNeeded) {
         this.isStateNeeded = isStateNeeded;
     }
 
-    /** Starts a new delay. Called when all committed entries have been applied. */
+    /**
+     * Starts a new period in which newly committed entries may wait to form a larger batch. Called
+     * when all committed entries have been applied.
+     */
     void begin(long nowNanos) {
         bytesLeft = BYTES_MAX;
         endNanos = nowNanos + NANOS_MAX;

@@ -51,9 +51,10 @@ final class DivergenceResolver implements Timed {
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index when the operator chose this leader's state as the one to keep. Until the
-     * commit index advances, this node may send snapshots although the choice is not committed.
-     * Committing it may need the ack of a member that first needs this node's snapshot.
+     * The commit index when the operator resolved a divergence by choosing this leader's state.
+     * Until the commit index advances, this node may send snapshots although that choice is not
+     * committed. Otherwise the commit could wait forever for a member that needs the snapshot
+     * before it can acknowledge.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 
@@ -99,7 +100,10 @@ final class DivergenceResolver implements Timed {
         return !engineView.leads() || engineView.members().voters().contains(member);
     }
 
-    /** Whether a leadership transfer is the operator's choice of which diverged state to keep. */
+    /**
+     * Whether a leadership transfer resolves diverged replicas. The operator chooses which member's
+     * state to keep by transferring leadership to that member.
+     */
     boolean isChoice(ReplicaInput.Transfer transfer) {
         if (!isDiverged() || !canRecordChoice()) return false;
         return transfer.to().filter(to -> engineView.members().voters().contains(to)).isPresent();
@@ -131,7 +135,10 @@ final class DivergenceResolver implements Timed {
         writes.enqueue(new ReplicaInput.Write(CommandCodec.encode(keep), callback));
     }
 
-    /** Starts due leadership transfers. Retries need no timer: heartbeats cause enough ticks. */
+    /**
+     * Transfers leadership to the member whose state the operator chose to keep, when an attempt is
+     * due. Retries need no timer, because heartbeats cause frequent ticks.
+     */
     @Override
     public void tick(long nowNanos) {
         while (!chosen.isEmpty()) {

@@ -33,13 +33,13 @@ final class FullDiskPolicy {
     private static final int HISTORY_ROW_BYTES = 32;
 
     private enum Need {
-        /** The command needs no space: it frees some, or is a prerequisite of one that does. */
+        /** The command needs no free space: it frees space, or must precede a command that does. */
         NOTHING,
         /** The command writes one row, to keep a client or lease alive or to change permissions. */
         ROW,
-        /** The command needs space for the history of the keys that it deletes. */
+        /** The command deletes keys, and needs space to record those deletes in the history. */
         HISTORY,
-        /** The command frees no space, so a full disk refuses it. */
+        /** The command needs free space and frees none, so it is refused while the disk is full. */
         FREE_SPACE
     }
 
@@ -71,8 +71,8 @@ final class FullDiskPolicy {
     }
 
     /**
-     * Refuses a bulk delete that may not fit, even if the disk is not full yet. It may copy its
-     * whole keyspace into the history before any compaction can run.
+     * Refuses a bulk delete that may not fit on the disk, even if the disk is not full yet. Such a
+     * delete may copy its whole keyspace into the MVCC history before any compaction can run.
      */
     static Optional<Failure> whyNoBulkDelete(KeyValueMachine state, Bytes command) {
         if (!CommandCodec.isBulkDelete(command)
@@ -103,9 +103,9 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
-            // These commands expire leases, which needs space for the history of the deleted keys.
-            // They also purge deleted keyspaces, which frees space, so they count as needing none
-            // while a purge is pending.
+            // These commands expire leases, and the history of the keys so deleted needs space. But
+            // they also purge the rows of deleted keyspaces, which frees space. So while a purge is
+            // pending, they count as needing no space.
             case Command.Clock _, Command.ExpireLeases _ ->
                     state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
             case Command.RegisterClient _,
@@ -114,7 +114,8 @@ final class FullDiskPolicy {
                     Command.KeepAliveLease _,
                     Command.LeaseTimeToLive _ ->
                     Need.ROW;
-            // Treat permission updates as needing no space: later commands are authorized by them.
+            // Let permission updates through on a full disk: later commands are checked against
+            // them.
             case Command.SetRights _ -> Need.NOTHING;
             case Command.ChangeAccounts _ -> Need.ROW;
             // Let a prepared transaction finish, or its locks would block the deletes that free
@@ -133,8 +134,8 @@ final class FullDiskPolicy {
     }
 
     /**
-     * Whether a command is a transaction. A full disk admits only one at a time, because it may
-     * copy as much into the history as {@link #DELETES_IN_FLIGHT_MAX} deletes.
+     * Whether a command is a transaction. On a full disk only one may be in flight, because it can
+     * add as much to the key history as {@link #DELETES_IN_FLIGHT_MAX} deletes.
      */
     private static boolean isTxn(Command command) {
         return switch (command.withoutUser()) {

@@ -71,7 +71,10 @@ final class JournalTrimmer {
             flushUpTo(entry.index());
     }
 
-    /** Flushes and releases this group's entries that pin old segments of the shared journal. */
+    /**
+     * Flushes the store and releases this group's old log entries, which keep segments of the
+     * shared journal from being deleted.
+     */
     void trimBacklog(SegmentBacklog backlog) {
         tail.overtaken(backlog, receivers.snapshotBytes());
         lastOfBacklog = backlog.indexBehind(0);
@@ -109,8 +112,9 @@ final class JournalTrimmer {
     void spaceChanged(boolean isAvailable) {
         hasSpace = isAvailable;
         if (isAvailable) return;
-        // The consensus engine never releases its last entry. On a full disk, release it anyway:
-        // otherwise an idle group's last entry would pin its journal segment and all later ones.
+        // The consensus engine never allows its last entry to be trimmed. On a full disk, trim it
+        // anyway: otherwise an idle group's last entry would pin its journal segment and all later
+        // ones.
         if (releasedByEngine + 1 == lastOfBacklog) releasedByEngine++;
         release();
     }
@@ -141,22 +145,21 @@ final class JournalTrimmer {
     }
 
     /**
-     * Finds where the journal's tail begins: the newest bytes, which are kept for lagging members.
-     * Bytes are counted only since this process started, so older entries are all treated as
-     * written at that moment.
+     * Finds where the journal's tail begins. The tail is the newest bytes, which are kept for
+     * lagging members. Entries from before this process started all count as written at its start.
      */
     private static final class Tail {
 
         /**
-         * How many log positions are sampled within the journal bytes that are kept for lagging
-         * members. More samples make trimming more precise.
+         * The journal keeps a tail of the log for lagging members, and is trimmed only at marked
+         * entries. This is the number of marks in that tail. More marks make trimming more precise.
          */
         private static final int MARKS_PER_TAIL = 16;
 
         /**
-         * A member that gets a snapshot needs the log after it. For such a member, the journal
-         * keeps this multiple of the bytes that it keeps for lagging members, or the snapshot's
-         * size if larger.
+         * A member that is sent a snapshot also needs the log after it. For such a member, the
+         * journal keeps this many times the bytes that it keeps for an ordinary lagging member, and
+         * at least the snapshot's size.
          */
         private static final int TAILS_RETAINED = 8;
 
@@ -167,10 +170,12 @@ final class JournalTrimmer {
         private long total;
         private long markedTotal;
 
-        /** The last index that is too old to be kept for lagging members; 0 if none is known. */
+        /**
+         * The index up to which log entries are too old to keep for lagging members; 0 if unknown.
+         */
         private long droppedIndex;
 
-        /** The last index that is too old to be retained even for snapshot receivers. */
+        /** The last log index that is too old to keep, even for a member that gets a snapshot. */
         private long expiredIndex;
 
         Tail(long tailBytes) {
@@ -178,7 +183,10 @@ final class JournalTrimmer {
         }
 
         /**
-         * @param snapshotBytes the size of the snapshot being sent, which extends the retention
+         * Counts an applied entry, and advances the indexes up to which the log may be trimmed.
+         *
+         * @param snapshotBytes the size of the snapshot being sent; at least this many bytes of log
+         *     are kept for its receiver
          */
         void applied(Entry entry, long snapshotBytes) {
             total += entry.bytes();
@@ -195,8 +203,8 @@ final class JournalTrimmer {
         }
 
         /**
-         * Advances the indexes up to which entries are too old to keep. An entry also ages when
-         * other groups write to the shared journal after it.
+         * Updates which of this group's entries are too old to keep. Age is measured by the bytes
+         * written to the shared journal after an entry, so other groups' writes age it too.
          */
         void overtaken(SegmentBacklog backlog, long snapshotBytes) {
             droppedIndex = Math.max(droppedIndex, backlog.indexBehind(tailBytes));

@@ -113,7 +113,10 @@ final class LeaderHealth {
         isStalled = false;
     }
 
-    /** Restarts the commit timeout on a follower, because that timeout applies only to leaders. */
+    /**
+     * Called while this node is a follower. Keeps resetting the commit timeout, which detects a
+     * leader that commits nothing, so that it runs only while the node leads.
+     */
     void follows(long nowNanos) {
         committedAtNanos = nowNanos;
     }

@@ -36,12 +36,15 @@ final class LogTimeProposer {
         isPaused = isFenced;
     }
 
-    /** Resumes the replicated clock from the last {@link #update}, skipping a process pause. */
+    /**
+     * Keeps a process pause from counting toward lease expiry: the replicated clock resumes at the
+     * next {@link #update}, from the time last recorded in the state.
+     */
     void skipPause() {
         time.reset();
     }
 
-    /** Starts, advances or stops the replicated clock, depending on whether this node leads. */
+    /** Runs the replicated lease clock while this node leads, and stops it otherwise. */
     void update(long nowNanos) {
         boolean hasAll = engineView.leads() && state.applied().term() == engineView.round();
         if (hasAll && !isPaused) time.leads(engineView.round(), nowNanos, state.time());
@@ -69,7 +72,10 @@ final class LogTimeProposer {
                         : new Command.ExpireLeases(now));
     }
 
-    /** How long until a timestamp entry is due; Long.MAX_VALUE if time alone makes none due. */
+    /**
+     * How long until the leader must propose an entry with the current time, so that the next
+     * deadline, such as a lease's expiry, takes effect. Long.MAX_VALUE if none is scheduled.
+     */
     long nanosUntilDue(long nowNanos) {
         OptionalLong now = time.at(nowNanos);
         if (isInFlight || now.isEmpty()) return Long.MAX_VALUE;
@@ -77,14 +83,20 @@ final class LogTimeProposer {
         return deadline.isPresent() ? deadline.getAsLong() - now.getAsLong() : Long.MAX_VALUE;
     }
 
-    /** The timestamp command for a deadline that has passed, unless one is in flight. */
+    /**
+     * The command that advances the replicated clock, if a deadline such as a lease's expiry has
+     * passed. Empty while an earlier such command is in flight.
+     */
     Optional<Bytes> due(long nowNanos) {
         if (nanosUntilDue(nowNanos) > 0) return Optional.empty();
         isInFlight = true;
         return Optional.of(timestamp(nowNanos));
     }
 
-    /** The timestamp from {@link #due} was applied, or its outcome is unknown. */
+    /**
+     * Records that the timestamp command from {@link #due} is no longer in flight: it was applied,
+     * or its outcome is unknown.
+     */
     void finished() {
         isInFlight = false;
     }

@@ -20,16 +20,22 @@ public record NodeQuotas(
         BudgetShare leases) {
 
     /**
-     * The most concurrent snapshot transfers to one member. If all groups sent at once, each would
-     * be so slow that the journal would drop the entries after its snapshot. With two, one sends
-     * while the other creates or verifies its files.
+     * The most concurrent snapshot transfers to one member. If all groups sent at once, each
+     * transfer would take so long that the log entries needed after the snapshot would be compacted
+     * meanwhile. With two, one sends while the other creates or verifies its files.
      */
     private static final int TRANSFERS_MAX = 2;
 
-    /** The most concurrent scrubs. Each holds a store snapshot and a row; more are no faster. */
+    /**
+     * The most concurrent scrubs (corruption scans). Each holds a store snapshot and a row in
+     * memory, and running more at once would be no faster.
+     */
     private static final int SCANS_MAX = 4;
 
-    /** Creates a node's quotas; {@code leasesMax} limits all groups' leases and clients. */
+    /**
+     * Creates a node's quotas. {@code leasesMax} limits the total of leases and registered
+     * exactly-once clients over all groups.
+     */
     public static NodeQuotas of(ReplicaLimits limits, long leasesMax) {
         return new NodeQuotas(
                 limits.snapshots().newRate(),

@@ -37,14 +37,17 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * The most time-dependent writes, such as TTL puts, per timestamp entry in a batch. Keys expire
-     * only when a timestamp entry is applied, and each can expire twice this many TTL keys. So
-     * expiry keeps up however large a batch gets. Each TTL put in a transaction counts as one
-     * write.
+     * The most time-dependent writes, such as TTL puts, that a batch may have for each timestamp
+     * entry in it. Keys expire only when a timestamp entry is applied, and one such entry can
+     * expire twice this many keys. So expiry keeps up however large a batch gets. Each TTL put in a
+     * transaction counts as one write.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
-    /** Extra leases and client sessions beyond the node's limit, only for users who hold few. */
+    /**
+     * How many leases and client sessions may be created beyond the node's limit. Only users who
+     * hold few may use this reserve, so that one user cannot block the others.
+     */
     private static final int RESERVE_FOR_OTHERS = 256;
 
     private final EngineView engineView;
@@ -61,7 +64,10 @@ final class ProposalQueue implements Timed {
     /** The number of the replica's own commands that are in flight. */
     private int internal;
 
-    /** The keep-alives in flight on a full disk. They do not count against the limit on deletes. */
+    /**
+     * The number of lease renewals in flight while the disk is full. They do not count against the
+     * limit that a full disk puts on deletes in flight.
+     */
     private int renewals;
 
     ProposalQueue(
@@ -97,7 +103,7 @@ final class ProposalQueue implements Timed {
         lockWaits.drain(List.of()).forEach(write -> write.callback().failed(why));
     }
 
-    /** Queues one of the replica's own commands ahead of all other writes of this turn. */
+    /** Queues a command that the replica itself issues, ahead of all writes not yet proposed. */
     void enqueueFirst(Bytes command, Runnable onDone) {
         queued.addFirst(internal(command, onDone));
     }
@@ -122,7 +128,10 @@ final class ProposalQueue implements Timed {
         return new ReplicaInput.Write(command, WriteCallback.always(ended));
     }
 
-    /** Starts the timeout of the writes in the log, because this node has stopped leading. */
+    /**
+     * This node has stopped leading. Starts a timeout for its pending writes, which are already in
+     * the log and may still commit.
+     */
     void leadershipEnded(long nowNanos) {
         pending.leadershipEnded(nowNanos);
     }
@@ -173,8 +182,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Fails writes, and returns the exempt ones: on overload, writes that end a transaction still
-     * pass, so that other groups can release their locks.
+     * Fails the writes, and returns those that it spares. If the reason is overload, it spares
+     * writes that end a transaction, so that other groups can release their locks.
      */
     private List<ReplicaInput.Write> refuse(List<ReplicaInput.Write> writes, Failure why) {
         List<ReplicaInput.Write> left = new ArrayList<>();
@@ -224,7 +233,10 @@ final class ProposalQueue implements Timed {
         return admitted;
     }
 
-    /** Refuses a time-dependent write if the lease clock is unknown, or leases are at the limit. */
+    /**
+     * Why a write that depends on the time must be refused: the replicated clock's value is not
+     * known yet, or the limit on leases is reached. Empty if it may be proposed.
+     */
     private Optional<Failure> whyNotTimed(long nowNanos, ReplicaInput.Write write) {
         return logTime.at(nowNanos).isEmpty() ? notReady() : whyNoLease(write.command());
     }

@@ -93,7 +93,10 @@ public final class Replica implements GroupReplica {
     private long timedOutTerm;
     private long nowNanos;
 
-    /** The version of the users and roles at the last flush that a permission change triggered. */
+    /**
+     * The version of the users and roles for which this replica last requested a flush of the
+     * store. A newer version triggers another flush, so that a restart cannot undo it.
+     */
     private long durableRights;
 
     public Replica(
@@ -122,7 +125,8 @@ public final class Replica implements GroupReplica {
                 new ProposalQueue(engineView, state, quotas.leases(), logTime, ports.observer());
         this.historyPurger = new HistoryPurger(state, ports.states()::read, limits.history());
         this.reads = new ReadQueue(readServer, ports.observer());
-        // Group 1 never delays applying, because the other groups wait for its keyspace directory.
+        // Group 1 always applies committed entries at once, because it holds the list of keyspaces,
+        // and the other groups wait for that list.
         this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
         this.applier = new Applier(state, limits, applyDelay, reads::awaitsUnlock);
         this.snapshots =
@@ -213,7 +217,10 @@ public final class Replica implements GroupReplica {
         return timedOutTerm;
     }
 
-    /** Keeps a process pause out of the lease clock: no client could renew a lease meanwhile. */
+    /**
+     * Excludes a pause of this process from the time that counts toward lease expiry, because no
+     * client could renew a lease during the pause.
+     */
     @Override
     public void wasPaused() {
         logTime.skipPause();
@@ -230,7 +237,7 @@ public final class Replica implements GroupReplica {
         return health.of(member).mayLead();
     }
 
-    /** This replica's health after its last turn. Call only on the event loop. */
+    /** This replica's health as of its last event loop iteration. Call only on the event loop. */
     public ReplicaHealth health() {
         return health.own();
     }
@@ -327,7 +334,9 @@ public final class Replica implements GroupReplica {
         ports.outbox().flush();
     }
 
-    /** Tells the outbox the current members, if they have changed. */
+    /**
+     * If the membership has changed, tells the outbox, so that it connects to the current members.
+     */
     private void connect() {
         Members now = engineView.members();
         if (now.equals(connected)) return;
@@ -448,9 +457,9 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Whether this node must not campaign. It may be cut off from its group for a standby site's
-     * promotion. Or its log may lack that promotion's new membership, and so list voters that no
-     * longer count.
+     * Whether the promotion of a standby site forbids this node to campaign. Either the node is cut
+     * off from its group for the promotion, or its log still lacks the new membership and so lists
+     * voters that no longer count.
      */
     private boolean mustNotLead() {
         return site.isIsolated() || engineView.members().epoch() < site.epoch();
@@ -698,7 +707,10 @@ public final class Replica implements GroupReplica {
             return snapshots.isReceiving();
         }
 
-        /** Stops serving the state until it is replaced or found intact. */
+        /**
+         * Stops serving from the state machine, whose data seems corrupt, until that data is
+         * replaced or found intact.
+         */
         @Override
         public void quarantined() {
 

@@ -19,7 +19,7 @@ final class RightsProposer {
     private final KeyValueMachine state;
     private Accounts newest = Accounts.NONE;
 
-    /** The permissions version that is being proposed, and the round of that proposal. */
+    /** The permissions version being proposed, and the term or ballot in which it was proposed. */
     private long proposedVersion;
 
     private long proposedRound;
@@ -33,7 +33,10 @@ final class RightsProposer {
         newest = ofFirstGroup;
     }
 
-    /** Queues the command that copies newer permissions into this group, if one is due. */
+    /**
+     * On the leader, queues a command that copies group 1's users and roles into this group, if
+     * this group's copy is outdated.
+     */
     void proposeIfDue(ProposalQueue writes) {
         long version = newest.version();
         long round = engineView.round();

@@ -36,8 +36,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     interface Owner extends SnapshotSender.Owner, SnapshotReceiver.Owner {
 
         /**
-         * Whether a member must not get this node's snapshot: the replicas have diverged, and a
-         * copy could give this node's state a majority.
+         * Whether a member must not get this node's snapshot. That is so if the replicas' states
+         * have diverged, and one more copy could make this node's state the majority, though it may
+         * be the corrupt one.
          */
         boolean isWithheldFrom(NodeId member);
 
@@ -110,7 +111,10 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         if (withheld.add(to)) owner.event(new SnapshotEvent.NotSent(to, DIVERGED));
     }
 
-    /** Aborts the transfers that must not go on now that the replicas are known to diverge. */
+    /**
+     * Aborts the snapshot transfers that are unsafe after replicas have diverged, because a copy
+     * could give this node's possibly wrong state a majority.
+     */
     void stopWithheld() {
         sending.stop(owner::isWithheldFrom, DIVERGED);
     }
@@ -142,8 +146,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // Call this even while a member of this site is sending a snapshot, to keep the remote
-        // offer's wait running. If the local transfer fails, the wait then does not start over.
+        // An offer from another site must wait a while, in case this site can supply the snapshot.
+        // Call defers() even during a transfer within this site, so that the wait keeps counting
+        // and does not start over if that transfer fails.
         boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
         if (!isReceiving()) {
             if (!defers) return false;
@@ -249,7 +254,10 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         return sending.lastBytes();
     }
 
-    /** Ends a snapshot transfer. On success, keeps the later log until the receiver catches up. */
+    /**
+     * Ends a snapshot transfer. On success, keeps the log entries after the snapshot until the
+     * receiver has caught up.
+     */
     void ended(NodeId to, Optional<LogId> base) {
         transfers.to(to).hold(0);
         withheld.remove(to);

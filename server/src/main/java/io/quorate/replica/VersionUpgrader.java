@@ -40,7 +40,10 @@ final class VersionUpgrader {
         supported.remove(peer);
     }
 
-    /** The command that raises the version, if it is time for one and none is in flight. */
+    /**
+     * The command that raises the cluster version, if all members support a higher one and this
+     * node is to propose it. Empty while such a command is in flight.
+     */
     Optional<Bytes> due() {
         if (!isDue()) return Optional.empty();
         isInFlight = true;

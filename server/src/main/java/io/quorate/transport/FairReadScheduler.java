@@ -29,13 +29,15 @@ public final class FairReadScheduler {
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait to be read, a pass may spend the previous pass's duration divided by this
-     * on them. Otherwise an event loop that is slow for other reasons would read each client so
-     * rarely that the client would seem to be gone.
+     * While clients wait to be read, one pass of the event loop may read them for 1/n of the
+     * previous pass's duration, where n is this divisor. With a fixed time, a loop that is slow for
+     * other reasons would read each client so rarely that the client would seem to be gone.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
-    /** How many buffers of up to 64 KiB are read in one turn from a client that has waited. */
+    /**
+     * The most buffers, of up to 64 KiB each, to read from a waiting client when its turn comes.
+     */
     private static final int BUFFERS_MAX = 16;
 
     private final EventLoop loop;
@@ -85,7 +87,10 @@ public final class FairReadScheduler {
     /** Controls when one connection is read. */
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
-        /** Allocates the read buffers: one per read, or more after the client has waited. */
+        /**
+         * Allocates read buffers. A read normally fills one, or several if the connection had to
+         * wait.
+         */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 
         private ChannelConfig connection;
@@ -115,8 +120,9 @@ public final class FairReadScheduler {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            // If the read was cut short, turn auto-read back on for a moment. Otherwise the HTTP/2
-            // handler would request another read, which cannot be canceled.
+            // If the time limit ended this read, turn auto-read back on for a moment. With
+            // auto-read off, the HTTP/2 handler would request another read, which cannot be
+            // canceled.
             if (isCut) connection.setAutoRead(true);
             isCut = false;
             ctx.fireChannelReadComplete();

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 public final class IdleClientCloser extends IdleStateHandler {
 
     /**
-     * The idle timeout is measured in this many periods. A period does not count as idle if the
-     * server had paused reading from the client.
+     * The idle timeout is split into this many periods, and a connection closes after that many
+     * idle ones. A period does not count if the server has paused reading from the client.
      */
     private static final int PERIODS = 5;
 

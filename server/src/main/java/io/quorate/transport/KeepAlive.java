@@ -20,9 +20,9 @@ public record KeepAlive(Duration idleTime, Duration timeout, Duration pingInterv
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
-     * The settings for the client port, where gRPC only pings and {@link IdleClientCloser} does the
-     * closing. An overloaded member reads its clients in turn, so a ping's response can lie unread
-     * for long, which gRPC would take for silence.
+     * The settings for the client port. gRPC sends pings, but leaves it to {@link IdleClientCloser}
+     * to close dead connections. An overloaded member may be slow to read a ping's response, and
+     * gRPC would then close a healthy connection.
      */
     public static final KeepAlive FOR_CLIENTS =
             new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);

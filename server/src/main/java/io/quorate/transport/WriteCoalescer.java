@@ -26,7 +26,7 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
     /**
      * The array in which small writes are joined. Appending to a Netty buffer would cost several
-     * times as much, especially with TLS, where the process uses many buffer classes.
+     * times as much, especially with TLS, where the calls go to many different ByteBuf subclasses.
      */
     private static final ThreadLocal<byte[]> SCRATCH =
             ThreadLocal.withInitial(() -> new byte[COALESCED_BYTES_MAX]);

@@ -55,7 +55,10 @@ public final class HistoryRecorder {
         operations.set(id, operations.get(id).ended(events++, nowNanos, outcome));
     }
 
-    /** Takes the next position in the history's event order, for an event such as a merge. */
+    /**
+     * Returns the next event number of the history, for an event that is not an operation, such as
+     * the merging of two sessions.
+     */
     public synchronized long mark() {
         return events++;
     }

@@ -49,8 +49,8 @@ public final class HistoryText {
                 }
                 target.append(begin(operation));
                 if (operation.endedNanos() == Operation.NEVER) continue;
-                // An operation with an unknown outcome has no place for its end in the event order,
-                // so its end is written right after its start.
+                // An operation with an unknown outcome has no completion event to sort by, so its
+                // end line is written right after its start line.
                 long event = operation.isUnknown() ? operation.invoked() : operation.completed();
                 ends.add(new Line(event, end(operation)));
             }

@@ -22,8 +22,8 @@ public sealed interface Invocation {
     record PutIf(String key, Condition condition, String value) implements Invocation {}
 
     /**
-     * Adds an element at the end of a list. It is one operation here, even if the client needs
-     * several requests.
+     * Adds an element at the end of a list. The history records it as one operation, even if the
+     * client needs several requests.
      */
     record Append(String key, String element) implements Invocation {}
 
@@ -47,7 +47,7 @@ public sealed interface Invocation {
     /** Does all steps in order, as one operation. A step is never a transaction. */
     record Transaction(List<Invocation> steps) implements Invocation {
 
-        /** Copies the list. */
+        /** Copies the steps, and rejects a nested transaction. */
         public Transaction {
             steps = List.copyOf(steps);
             for (Invocation step : steps) {

@@ -120,7 +120,10 @@ public record Operation(
                 && !(response instanceof Response.Absent);
     }
 
-    /** This operation as known at an earlier event: unknown if its response came later. */
+    /**
+     * This operation as it looked at an earlier point in the history. Its outcome is unknown if its
+     * response came after that event.
+     */
     public Operation asOf(long event) {
         return completed <= event ? this : ended(event, endedNanos, new Outcome.Unknown());
     }

@@ -55,9 +55,9 @@ public sealed interface Response {
     }
 
     /**
-     * A pair of a range.
+     * One key and its value in the result of a range read.
      *
-     * @param modRevision the revision of its last change; 0 if the store did not say
+     * @param modRevision the revision of the key's last change; 0 if the store did not say
      */
     record Pair(String key, String value, long modRevision) {}
 

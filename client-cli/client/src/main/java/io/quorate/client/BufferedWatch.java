@@ -20,7 +20,10 @@ final class BufferedWatch implements WatchCall.Sink {
     private final AtomicLong bytes = new AtomicLong();
     private volatile RoutedCall<WatchCall> call;
 
-    /** Both functions run on the event loop. They queue their argument for the user's code. */
+    /**
+     * Creates a watch. {@code onUpdate} and {@code onEnd} are called on the event loop, and queue
+     * their argument for the user's code.
+     */
     BufferedWatch(Consumer<WatchUpdate> onUpdate, Consumer<KvException> onEnd) {
         this.onUpdate = onUpdate;
         this.onEnd = onEnd;

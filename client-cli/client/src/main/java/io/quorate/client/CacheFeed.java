@@ -17,10 +17,12 @@ import java.util.function.Consumer;
  */
 final class CacheFeed {
 
-    /** How often the cache proves its freshness within one staleness bound. */
+    /**
+     * How many times per staleness bound the cache confirms with the cluster that it is up to date.
+     */
     private static final int RENEWALS_PER_BOUND = 3;
 
-    /** The longest pause after a failed renewal. */
+    /** The longest pause before the cache retries a failed check that it is still up to date. */
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** The first backoff after a failed load. It doubles, because each load reads all keys. */
@@ -95,7 +97,10 @@ final class CacheFeed {
                 failure -> ifLatest(number, () -> renewAfter(retryNanos)));
     }
 
-    /** Runs a step of a renewal on the event loop, unless a later renewal has superseded it. */
+    /**
+     * Runs a step of the cache's lease renewal on the event loop, unless a later renewal has
+     * superseded that one.
+     */
     private void ifLatest(long number, Runnable step) {
         client.execute(
                 () -> {
@@ -103,7 +108,10 @@ final class CacheFeed {
                 });
     }
 
-    /** Schedules a renewal, superseding any that is scheduled or in flight. */
+    /**
+     * Schedules the next check that the cache is fresh. It supersedes any check that is scheduled
+     * or in flight.
+     */
     private void renewAfter(long nanos) {
         long number = ++lastRenewal;
         client.schedule(nanos, () -> ifLatest(number, this::renew));

@@ -120,12 +120,17 @@ final class CachedKeys {
                 Optional.empty());
     }
 
-    /** Records the revision that a linearizable read returned, which proves the keys fresh. */
+    /**
+     * Records the revision that a linearizable read returned. Once the cache reaches that revision,
+     * its keys are at least as fresh as the moment when the read was sent.
+     */
     void renew(CacheLease.Moment sent, long revision) {
         change(() -> lease.ifPresent(its -> its.renew(sent, revision)));
     }
 
-    /** How long the keys have lacked a revision that the cluster has. Runs on the event loop. */
+    /**
+     * How long the cached keys have lagged behind the cluster's revision. Runs on the event loop.
+     */
     long lagNanos() {
         return lease.map(its -> its.lagNanos(now())).orElse(0L);
     }

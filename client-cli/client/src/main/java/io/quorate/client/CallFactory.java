@@ -47,7 +47,7 @@ record CallFactory(
         Optional<GroupRegistrations> registrations,
         Optional<PipelineStreams> pipeline) {
 
-    /** The largest request that may share a stream with others. */
+    /** The size of the largest request that may be batched with others on one gRPC stream. */
     private static final int SHARED_BYTES_MAX = 64 << 10;
 
     CallFactory through(PipelineStreams streams) {
@@ -245,7 +245,10 @@ record CallFactory(
         return lookedUp(RoutingMode.KNOWN, Optional.empty(), maker, caller::failed);
     }
 
-    /** Prepares a unary request that contains its keyspace's name, so its group may be guessed. */
+    /**
+     * Prepares a unary request that names its keyspace. The client may guess which group to send it
+     * to, because a wrong group refuses it.
+     */
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> request(
             CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         return request(RoutingMode.GUESSED, kind, method, request, reader);
@@ -286,8 +289,8 @@ record CallFactory(
     }
 
     /**
-     * Prepares to find the number of the keyspace's group. If registrations are given, the call
-     * also registers the client with that group for exactly-once writes.
+     * Prepares a call that finds which consensus group holds the keyspace. If {@code with} is
+     * present, the call also registers the client with that group for exactly-once writes.
      */
     PreparedCall<Integer> reach(RoutingMode mode, Optional<GroupRegistrations> with) {
         return new PreparedCall<>(core, end -> reach(mode, with, end));
@@ -321,8 +324,9 @@ record CallFactory(
     }
 
     /**
-     * Creates a call to the keyspace's group. Skips the step on the event loop if the options name
-     * group 1 and no exactly-once registration is missing; otherwise see {@link #lookedUp}.
+     * Creates a call to the keyspace's group. Normally the group is first looked up on the event
+     * loop ({@link #lookedUp}). That is skipped if the options name group 1, and the client does
+     * not still have to register there for exactly-once writes.
      */
     LoopTask routed(
             RoutingMode mode,
@@ -343,7 +347,10 @@ record CallFactory(
         }
     }
 
-    /** Creates a call that first finds its group on the event loop, and may be rerouted. */
+    /**
+     * Creates a call that finds its keyspace's group on the event loop before it is sent. The call
+     * is rerouted if that group turns out to be wrong.
+     */
     <C extends LoopTask> RoutedCall<C> lookedUp(
             RoutingMode mode,
             Optional<GroupRegistrations> with,

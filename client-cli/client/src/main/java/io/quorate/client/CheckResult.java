@@ -14,7 +14,7 @@ public record CheckResult(Header header, List<Impact> impacts) implements CallRe
      * The result for one consensus group or quorum keyspace.
      *
      * @param keyspace its name; empty for group 1, whose result covers all keyspaces in that group
-     * @param reason the predicate of a sentence about the keyspace, to print after its name
+     * @param reason a phrase to print after the keyspace's name, such as "has no leader yet"
      */
     public record Impact(int group, String keyspace, boolean safe, String reason) {}
 

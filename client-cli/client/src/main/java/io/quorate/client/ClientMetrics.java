@@ -32,6 +32,6 @@ public abstract sealed class ClientMetrics permits MicrometerMetrics, ClientMetr
     /** Counts a cache hit or miss. */
     void cacheRead(boolean isHit) {}
 
-    /** Counts the start of a cache's full load. */
+    /** Counts each time that a cache starts loading all of its keys. */
     void cacheLoaded() {}
 }

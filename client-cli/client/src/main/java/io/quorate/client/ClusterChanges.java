@@ -53,8 +53,9 @@ public final class ClusterChanges {
     }
 
     /**
-     * Returns a variant whose changes are made even if a keyspace outside group 1 loses its quorum.
-     * Unforced, the leader refuses them with {@code WOULD_LOSE_QUORUM}.
+     * Returns a variant whose membership changes are made even if a keyspace with its own group or
+     * ring would lose its quorum. Without this, the leader refuses such a change with {@code
+     * WOULD_LOSE_QUORUM}.
      */
     public ClusterChanges forced() {
         return new ClusterChanges(client, Mode.FORCED);
@@ -143,9 +144,10 @@ public final class ClusterChanges {
     }
 
     /**
-     * Makes another voter the leader: of group 1, unless {@link KvClient#inGroup} named another.
+     * Makes another voter the leader of group 1, or of the group chosen with {@link
+     * KvClient#inGroup}.
      *
-     * @param to its id; empty for the one whose log is longest
+     * @param to the new leader's id; empty for the voter whose log is longest
      */
     public CompletableFuture<TransferResult> transferLeadership(String to) {
         var request = TransferLeadershipRequest.newBuilder().setTo(to).build();

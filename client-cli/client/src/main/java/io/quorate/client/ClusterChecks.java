@@ -57,7 +57,7 @@ public final class ClusterChecks {
         return check(change().setReplace(ClusterChanges.replacement(id, newId, address)));
     }
 
-    /** Checks {@link ClusterChanges#promote}. */
+    /** Dry-runs {@link ClusterChanges#promote}, which turns learners into voters. */
     public CompletableFuture<CheckResult> promote(Collection<String> ids) {
         return check(change().setPromote(ClusterChanges.promotion(ids)));
     }

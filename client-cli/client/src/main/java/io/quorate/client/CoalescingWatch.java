@@ -91,7 +91,10 @@ public final class CoalescingWatch implements AutoCloseable {
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
-    /** Takes the next page. Restarts if a later page fails, and throws if the first does. */
+    /**
+     * Reads the next page of the watched keys. If the first page fails, this throws. If a later
+     * page fails, the read of all keys starts over.
+     */
     private Optional<CoalescedUpdate> page(RangePages pages) {
         RangePage page;
         try {

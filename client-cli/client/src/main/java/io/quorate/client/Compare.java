@@ -2,7 +2,7 @@ package io.quorate.client;
 
 /**
  * A condition of a transaction. Every existing key among {@code keys} must meet it. If none exists,
- * the test applies to a missing key: its numbers are all 0, and no test of its value holds.
+ * tests of numbers such as the version or a revision see 0, and every test of the value fails.
  */
 public record Compare(Keys keys, Test test) {
 

@@ -91,7 +91,7 @@ public sealed interface Consistency {
      */
     record InSession(Token token, Set<Guarantee> guarantees) implements Consistency {
 
-        /** Copies the set. */
+        /** Copies the set of guarantees, which must not be empty. */
         public InSession {
             if (guarantees.isEmpty()) {
                 throw new IllegalArgumentException("a session promises at least one guarantee");

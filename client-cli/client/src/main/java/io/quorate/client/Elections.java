@@ -25,7 +25,8 @@ public final class Elections {
     /**
      * A copy with another time to live.
      *
-     * @param longest how long a leadership outlives a leader that is gone: at least 1 second
+     * @param longest how long a leader that has crashed or is cut off keeps its leadership; at
+     *     least 1 second
      */
     public Elections withTtl(Duration longest) {
         return new Elections(client, longest);
@@ -48,7 +49,10 @@ public final class Elections {
         return led(LockAcquisition.start(client, spec(name, value)));
     }
 
-    /** Turns a lock acquisition into a leadership, and resigns if it was cancelled first. */
+    /**
+     * Converts a pending lock acquisition into a future of the leadership. If the lock is acquired
+     * after that future was cancelled, the new leader resigns at once.
+     */
     CompletableFuture<Leadership> led(CompletableFuture<Optional<HeldLock>> taking) {
         CompletableFuture<Leadership> won =
                 CallFutures.converted(

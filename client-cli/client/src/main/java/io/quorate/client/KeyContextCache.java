@@ -26,8 +26,8 @@ final class KeyContextCache {
     private final Map<Place, Known> contexts = new LinkedHashMap<>();
 
     /**
-     * The cached keys that a range read has returned since their context was cached. The session
-     * may have seen values that the cached context does not cover.
+     * The keys that a range read has returned since their causal context was cached. For these
+     * keys, the session may have seen newer values than the cached context covers.
      */
     private final Set<Place> shownSince = new HashSet<>();
 
@@ -37,8 +37,8 @@ final class KeyContextCache {
     }
 
     /**
-     * The causal context to send with a delete. None if the cached one may be outdated; the delete
-     * then fetches a fresh one first.
+     * The causal context to send with a delete. None if a range read may have shown newer values
+     * than the cached context covers; the delete then fetches a fresh context first.
      */
     synchronized KeyContext toDelete(String keyspace, Bytes key) {
         return shownSince.contains(new Place(keyspace, key)) ? KeyContext.NONE : of(keyspace, key);
@@ -58,8 +58,8 @@ final class KeyContextCache {
     }
 
     /**
-     * Drops a key's cached context unless it came from the keyspace's current group. If not, the
-     * keyspace has been deleted and recreated, and the context is invalid.
+     * Drops a key's cached causal context if it did not come from the keyspace's current group. A
+     * different group means that the keyspace was deleted and recreated, so the context is invalid.
      */
     private synchronized void removeUnlessIn(Optional<Integer> group, Place place) {
         Known known = contexts.get(place);

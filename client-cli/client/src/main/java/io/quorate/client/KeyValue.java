@@ -18,7 +18,10 @@ public record KeyValue(
         long lease,
         long ttlMillis) {
 
-    /** A key of a consensus keyspace, or one that does not expire. */
+    /**
+     * Creates a key with {@code ttlMillis} 0: a key of a consensus keyspace, or a key of a quorum
+     * keyspace that does not expire.
+     */
     public KeyValue(
             Bytes key,
             Bytes value,

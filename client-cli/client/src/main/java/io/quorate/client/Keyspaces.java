@@ -105,14 +105,15 @@ public final class Keyspaces {
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
         // An older server ignores a request for counters or sets, and creates a plain quorum
-        // keyspace. Delete that again.
+        // keyspace. In that case, delete the keyspace and fail.
         Optional<Ring> ring = made.keyspace().ring();
         if (ring.isPresent() && ring.get().conflict() != settings.conflict()) {
             delete(name);
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "this cluster's release has no counters or sets");
         }
-        // An older leader ignores the requested replicas, so undo the creation if they differ.
+        // A leader of an older release ignores the requested replicas. If the keyspace got other
+        // replicas than those, delete it again.
         List<String> placed = ring.map(Ring::replicas).orElse(replicas);
         if (!replicas.isEmpty() && !Set.copyOf(placed).equals(Set.copyOf(replicas))) {
             delete(name);

@@ -18,7 +18,7 @@ public sealed interface Kv permits KvClient, Session {
     PutResult put(Bytes key, Bytes value);
 
     /**
-     * Stores a value under a key, which the cluster removes when a lease ends.
+     * Stores a value under a key. The cluster removes the key when the given lease ends.
      *
      * @param lease the id of a granted lease; 0: none
      * @throws KvException if the operation failed or its outcome is unknown
@@ -170,14 +170,17 @@ public sealed interface Kv permits KvClient, Session {
     CompletableFuture<DeleteResult> deleteAsync(Bytes key);
 
     /**
-     * Removes the values of a key in a quorum keyspace that the causal context has seen. With
+     * In a quorum keyspace, removes those values of a key that the causal context covers. With
      * {@link KeyContext#NONE} it does the same as {@link #delete(Bytes)}.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
     DeleteResult delete(Bytes key, KeyContext seen);
 
-    /** Removes the values of a key in a quorum keyspace that the causal context has seen. */
+    /**
+     * Deletes from a key in a quorum keyspace the values that the causal context {@code seen}
+     * covers.
+     */
     CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen);
 
     /**

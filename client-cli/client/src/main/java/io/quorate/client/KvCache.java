@@ -21,7 +21,7 @@ import java.util.function.Function;
  */
 public final class KvCache implements AutoCloseable {
 
-    /** The least bound on staleness. */
+    /** The smallest staleness bound that a cache accepts. */
     public static final Duration STALENESS_MIN = Duration.ofMillis(500);
 
     /** The greatest bound on staleness. */
@@ -90,7 +90,9 @@ public final class KvCache implements AutoCloseable {
         return session;
     }
 
-    /** The same cache for the reads of another session. Closing it does nothing. */
+    /**
+     * A view of this cache that serves the reads of another session. Closing the view does nothing.
+     */
     public KvCache in(Session other) {
         return new KvCache(shared, other.keyspace(shared.client().options().keyspace()), true);
     }
@@ -157,9 +159,9 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // The response is from another cluster or epoch than the session, as after a restore. Read
-        // again through a caller's session, so that the server rejects its token. The cache's own
-        // session is reset instead.
+        // The response may be from another cluster or epoch than the session, as after a restore.
+        // If the caller supplied the session, repeat the read with it, so that the server rejects
+        // its token. If the session is the cache's own, reset it.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -168,8 +170,8 @@ public final class KvCache implements AutoCloseable {
 
     /**
      * Serves a cache miss from the cluster, at the oldest revision that meets both the staleness
-     * bound and the session's guarantees. A read of the newest revision would move the session
-     * ahead of the cache, so its next read would miss too.
+     * bound and the session's guarantees. After a read of the newest revision, the session would
+     * demand data newer than the cache has, so its next read would miss too.
      */
     private <T extends CallResult> Optional<T> readAtFloor(Header fresh, Function<Kv, T> read) {
         OptionalLong floor = session.floorOf(fresh);
@@ -212,7 +214,7 @@ public final class KvCache implements AutoCloseable {
                 shared.keys().header().isPresent());
     }
 
-    /** Frees the keys. Later reads go to the cluster. */
+    /** Frees the memory of the cached keys. Later reads go to the cluster. */
     @Override
     public void close() {
         if (isView) return;

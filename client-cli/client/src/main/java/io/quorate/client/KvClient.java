@@ -435,12 +435,12 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Groups(this);
     }
 
-    /** Lists and pauses transactions across groups. */
+    /** The API that lists open cross-group transactions, and pauses the start of new ones. */
     public Transactions transactions() {
         return new Transactions(this);
     }
 
-    /** Shows the sites of the cluster, and moves its votes to a standby site. */
+    /** Shows the sites of the cluster, and makes the members of a standby site the voters. */
     public Standby standby() {
         return new Standby(this);
     }
@@ -470,7 +470,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Leases(this);
     }
 
-    /** Compacts the history of the keys. */
+    /** The API that compacts old revisions of the keys. */
     public History history() {
         return new History(this);
     }

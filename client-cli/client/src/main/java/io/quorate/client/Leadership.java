@@ -22,7 +22,10 @@ public final class Leadership implements AutoCloseable {
         return lock.fence();
     }
 
-    /** A client with this fence: its writes take effect only while this leadership lasts. */
+    /**
+     * A client that sends this leadership's fencing token, so that its writes take effect only
+     * while the leadership lasts.
+     */
     public KvClient fenced() {
         return lock.fenced();
     }

@@ -122,7 +122,10 @@ final class LeaseKeepAlive {
         purpose = what;
     }
 
-    /** Completes when the lease may have expired, unless it was released. */
+    /**
+     * A future that completes once the lease may have expired. It never completes if the lease was
+     * released first.
+     */
     CompletableFuture<KvException> lost() {
         return lost;
     }
@@ -161,7 +164,7 @@ final class LeaseKeepAlive {
         client.schedule(Math.min(left, ttlNanos / RETRIES_PER_TTL), this::renew);
     }
 
-    /** Whether a failure means that the lease is gone, alone or with its whole group. */
+    /** Whether a failure means that the lease no longer exists, or its keyspace was deleted. */
     private static boolean isGone(KvException why) {
         return why.reason() == Reason.LEASE_NOT_FOUND || why.reason() == Reason.KEYSPACE_NOT_FOUND;
     }

@@ -56,9 +56,10 @@ public final class Leases {
     }
 
     /**
-     * Grants a lease that the client renews until it is closed.
+     * Grants a lease that the client renews until the lease is closed.
      *
-     * @param ttl how long it outlives a process that is gone: 1 second to 285 years
+     * @param ttl how long the lease lasts once renewals stop, as after a crash: 1 second to 285
+     *     years
      */
     public HeldLease hold(Duration ttl) {
         return new HeldLease(client, client.await(() -> LeaseKeepAlive.granted(client, ttl)));

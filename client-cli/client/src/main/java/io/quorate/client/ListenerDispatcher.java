@@ -33,7 +33,7 @@ final class ListenerDispatcher {
         serial.execute(() -> invoke(call));
     }
 
-    /** Queues the final callback, which tells the listener why it ended. */
+    /** Queues the listener's last callback, which tells it why no more events will come. */
     void end(KvException why) {
         serial.execute(() -> finish(why));
     }

@@ -100,7 +100,7 @@ final class LockAcquisition {
 
     /** Waits for the lock. If it was not acquired, tries to leave the queue before returning. */
     private Optional<HeldLock> ended() throws InterruptedException {
-        // A lease that cannot be released ends by itself, so that failure is ignored.
+        // Ignore a failure to release the lease: it will expire anyway.
         if (CallFutures.get(result.exceptionally(failure -> Optional.empty())).isEmpty())
             CallFutures.get(leaseReleased.exceptionally(failure -> null));
         return CallFutures.get(result);
@@ -130,7 +130,7 @@ final class LockAcquisition {
         else requestPlace();
     }
 
-    /** Ends the lease, which also removes the place in the queue. */
+    /** Revokes the lease, which also removes this client from the lock's queue of waiters. */
     private void releaseLease() {
         call.ifPresent(waiting -> waiting.cancel(false));
         lease.ifPresent(unused -> leaseReleased = unused.release());
@@ -201,9 +201,10 @@ final class LockAcquisition {
     }
 
     /**
-     * Whether the lock request may have failed because its lease is in the wrong group. The client
-     * may still have cached group 1 for a keyspace that was recreated in another group. Group 1
-     * then grants the lease, as that request names no keyspace, but refuses the lock.
+     * Whether the lock request may have failed because its lease is in the wrong group. If the
+     * keyspace was recreated in another group, the client may still route it to group 1, the
+     * default group. That group grants the lease, as a lease request names no keyspace, but refuses
+     * the lock.
      */
     private boolean isLeaseMisplaced(Throwable failure) {
         return createRevision == 0

@@ -51,7 +51,10 @@ public final class MemberSnapshots {
         return client.calls.askOne(address, method, request, this::taken).userFuture();
     }
 
-    /** Takes a snapshot of one group, for a caller that saves all groups. Begin with group 1. */
+    /**
+     * Takes a snapshot of one group, as part of a backup of all groups. Begin with group 1, whose
+     * snapshot lists the other groups.
+     */
     public CompletableFuture<BackupPart> takePart() {
         return takePart(this::part);
     }
@@ -77,8 +80,8 @@ public final class MemberSnapshots {
     }
 
     /**
-     * Whether the member is a serving replica of a quorum keyspace, and has all writes that a
-     * session has seen there. The client must be bound to the keyspace's group.
+     * Whether the member is a serving replica of this quorum keyspace, and has all writes that the
+     * session token {@code seen} covers in it. The client must be bound to the keyspace's group.
      */
     public CompletableFuture<Boolean> holds(String keyspace, Token seen) {
         RequestOptions alone =
@@ -87,8 +90,8 @@ public final class MemberSnapshots {
                         .withBackupQuorum(1)
                         .withConsistency(Consistency.session(seen, EnumSet.allOf(Guarantee.class)));
         var context = alone.inRing(System.nanoTime() + alone.timeoutNanos());
-        // Any key will do for this probe: to serve a session read, a replica checks that it has all
-        // writes in the session's token, not only those of the key.
+        // The key that is read does not matter. Before it serves a session read, a replica checks
+        // that it has all writes in the session's token, whatever their keys.
         var request = Requests.get(context, Bytes.utf8("any"));
         var read =
                 client.calls.askOne(address, KvGrpc.getGetMethod(), request, QuorumWire::siblings);
@@ -121,9 +124,9 @@ public final class MemberSnapshots {
     }
 
     /**
-     * Reads a part of one of the snapshot's files.
+     * Reads a part of one of a snapshot's files.
      *
-     * @param name the SHA-256 of its manifest
+     * @param name identifies the snapshot: the SHA-256 of its manifest
      * @param file the file's position in the manifest, from 0
      * @param length at most {@link #READ_BYTES_MAX}, all of it within the file
      */

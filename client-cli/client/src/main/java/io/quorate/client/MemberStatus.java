@@ -98,7 +98,7 @@ public record MemberStatus(
                 "");
     }
 
-    /** The status in a group whose write quorum is a majority. */
+    /** Creates the status of a member whose group uses the default write quorum, a majority. */
     public MemberStatus(
             String address,
             Header header,
@@ -140,7 +140,7 @@ public record MemberStatus(
                 0);
     }
 
-    /** The status in a cluster of version 1. */
+    /** A member's status with only the fields that exist at cluster version 1. */
     public MemberStatus(
             String address,
             Header header,
@@ -213,7 +213,10 @@ public record MemberStatus(
         SUSPECT,
         /** The member has not answered in time. It counts as alive again as soon as it answers. */
         DEAD,
-        /** Nothing is known yet, or either member runs a release without failure detection. */
+        /**
+         * Nothing is known yet, or the observing or the observed member runs a release without
+         * failure detection.
+         */
         UNKNOWN
     }
 
@@ -229,7 +232,7 @@ public record MemberStatus(
         VOTER,
         LEARNER,
         GONE,
-        /** The member named a standing that this client does not know, or none. */
+        /** The member reported no membership status, or one that this client does not know. */
         OTHER
     }
 

@@ -20,7 +20,7 @@ public record MultiTxn(List<Part> parts) {
     /** What the transaction does in one keyspace. */
     public record Part(String keyspace, Txn txn) {
 
-        /** An empty name means {@code default}. */
+        /** An empty keyspace name means the keyspace {@code default}. */
         public Part {
             keyspace = nameOf(keyspace);
         }
@@ -30,7 +30,9 @@ public record MultiTxn(List<Part> parts) {
         return keyspace.isEmpty() ? "default" : keyspace;
     }
 
-    /** A transaction with a first part. */
+    /**
+     * Starts building a multi-keyspace transaction, with {@code txn} as its part in one keyspace.
+     */
     public static MultiTxn in(String keyspace, Txn txn) {
         return new MultiTxn(List.of(new Part(keyspace, txn)));
     }

@@ -81,8 +81,8 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
     }
 
     /**
-     * Sends the transaction to its coordinator. If a part is in a quorum keyspace, which is not
-     * allowed, it goes to group 1, whose error names that part.
+     * Sends the transaction to its coordinator. A transaction with a part in a quorum keyspace is
+     * invalid. It is sent to group 1, which rejects it with an error that names the part.
      */
     private void send() {
         boolean hasRing =

@@ -71,11 +71,11 @@ public final class MultiTxnResult implements CallResult {
     }
 
     /**
-     * The results of a part.
+     * The results of the transaction's part in one keyspace.
      *
-     * @throws IllegalArgumentException if no part was done in this keyspace
-     * @throws DoneException if the client had to repeat the transaction, and its results had more
-     *     than the 64 KiB that the cluster keeps
+     * @throws IllegalArgumentException if no part took effect in this keyspace
+     * @throws DoneException if the transaction took effect, but the client had to resend it, and
+     *     its results exceeded the 64 KiB that the cluster keeps for answering retries
      */
     public TxnResult in(String keyspace) {
         String name = MultiTxn.nameOf(keyspace);

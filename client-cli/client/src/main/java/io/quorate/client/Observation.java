@@ -86,8 +86,8 @@ public final class Observation implements AutoCloseable {
     }
 
     /**
-     * Rereads the leader if a change concerns the leader's key. While a read is in flight, the
-     * leader is unknown, so any change counts.
+     * Rereads the election's leader if the leader's key has changed. While a read is in flight, the
+     * leader is unknown, so any change causes another read.
      */
     private void changed(WatchUpdate update) {
         if (isReading) isStale |= !update.isMark();

@@ -41,7 +41,10 @@ public final class Pipeline implements AutoCloseable {
     /** How many bytes one operation counts for, in addition to its keys and values. */
     private static final int OPERATION_BYTES = 64;
 
-    /** The most bytes of keys and values that one operation may count for. */
+    /**
+     * The most key and value bytes charged to one operation, so that even an oversized one fits
+     * within the limit on unanswered bytes.
+     */
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
     /**
@@ -91,7 +94,10 @@ public final class Pipeline implements AutoCloseable {
         return (long) key.size() + value.size();
     }
 
-    /** Reads one key with the client's consistency level, at the member that takes the writes. */
+    /**
+     * Reads one key with the client's consistency level. The read goes to the same member as this
+     * pipeline's writes.
+     */
     public CompletableFuture<GetResult> get(Bytes key) {
         return submit(key.size(), end -> calls.get(key, end));
     }

@@ -6,7 +6,9 @@ import io.quorate.client.internal.call.LoopTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A call that has not begun. Each method begins it, and returns its result in another way. */
+/**
+ * A call that has not started. Each method starts it, and delivers the result in a different form.
+ */
 record PreparedCall<T>(ClientContext core, Function<Completion<T>, LoopTask> maker) {
 
     /** Blocks until the call has ended. Throws instead if called on the event loop. */

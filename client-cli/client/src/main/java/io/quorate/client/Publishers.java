@@ -16,7 +16,10 @@ final class Publishers {
         return subscriber -> new Updates(client, query, subscriber).subscription.begin();
     }
 
-    /** Gives each subscriber a read of its own, which asks for a page once that is requested. */
+    /**
+     * Starts a separate range read for each subscriber. A page is fetched only when the subscriber
+     * requests it.
+     */
     static Flow.Publisher<RangePage> pages(KvClient client, RangeQuery query) {
         return subscriber -> new Pages(client, query, subscriber).subscription.begin();
     }

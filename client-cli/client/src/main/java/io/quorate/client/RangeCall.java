@@ -29,7 +29,10 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         /** Called when the range starts or restarts. Discard all pages received so far. */
         default void begun() {}
 
-        /** Takes a page. Returns true if the user now has it, so that the range cannot restart. */
+        /**
+         * Receives a page. Returns true if the page was passed on to the application; the range
+         * read can then no longer start over.
+         */
         boolean page(RangePage page);
 
         /** The last page has come. */

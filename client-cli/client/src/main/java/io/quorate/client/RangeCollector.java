@@ -39,7 +39,9 @@ final class RangeCollector<T> implements RangeCall.Sink {
                 completion);
     }
 
-    /** Creates the call that feeds this collector. It is cancelled if the range is too large. */
+    /**
+     * Creates the call that feeds this collector. The call is cancelled if the range is too large.
+     */
     LoopTask read(CallFactory calls, RangeRequest request) {
         call = Optional.of(calls.pages(request, this));
         return call.get();

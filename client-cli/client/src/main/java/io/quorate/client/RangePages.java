@@ -98,7 +98,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
         return CallFutures.uninterruptibly(signals::take, call::cancelFromOutside);
     }
 
-    /** Ends the range early; after its end it does nothing. */
+    /** Cancels the range read. Does nothing if the read has already ended. */
     @Override
     public void close() {
         call.cancelFromOutside();

@@ -2,9 +2,7 @@ package io.quorate.client;
 
 import io.quorate.v1.ResponseHeader;
 
-/**
- * The result of a call that has no public record: a header, and what the caller needs beside it.
- */
+/** A response header and one value: the result of a call that has no public result type. */
 record Reply<T>(Header header, T value) implements CallResult {
 
     static <T> Reply<T> of(ResponseHeader header, T value) {

@@ -126,21 +126,24 @@ public final class RequestOptions {
     }
 
     /**
-     * A copy of these options for a backup, which reads from {@code r} replicas of a quorum
-     * keyspace. Such a read adds exactly the writes that those replicas have to the session's
-     * token. {@link MemberSnapshots#holds} can then check whether one replica has them all.
+     * A copy of these options for a backup's read from {@code r} replicas of a quorum keyspace. The
+     * read records in the session's token exactly which writes those replicas have. {@link
+     * MemberSnapshots#holds} can then check whether a single replica has all these writes.
      */
     public RequestOptions withBackupQuorum(int r) {
         var unconfirmed = QuorumWire.options(QuorumOptions.DEFAULT.withR(r).withBackgroundRepair());
         return with(unconfirmed.toBuilder().setForBackup(true).build());
     }
 
-    /** A copy for a write that replaces the values that a causal context has seen. */
+    /** A copy of these options for a write that replaces the values covered by a causal context. */
     RequestOptions replacing(KeyContext seen) {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
-    /** A copy for a delete that, if it has no causal context, asks the server for one first. */
+    /**
+     * A copy of these options with which a delete that has no causal context first asks the server
+     * for one.
+     */
     RequestOptions askingForContext() {
         return with(context.getQuorum().toBuilder().setContextFirst(true).build());
     }
@@ -176,12 +179,15 @@ public final class RequestOptions {
         return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, id);
     }
 
-    /** The member that has to answer calls to an address, or {@link MemberLinks#ANY}. */
+    /**
+     * The id of the member that must answer a call sent to a specific address, or {@link
+     * MemberLinks#ANY}.
+     */
     String member() {
         return member;
     }
 
-    /** The group of the calls; empty if the client has to find that of the keyspace. */
+    /** The group that calls go to; empty if the client must look up the keyspace's group. */
     OptionalInt group() {
         return keyspace.isEmpty() || keyspace.equals("default")
                 ? OptionalInt.of(groupOrFirst())
@@ -218,7 +224,10 @@ public final class RequestOptions {
         return asked.build();
     }
 
-    /** The quorum options without the causal context. Calls in one batch must agree on them. */
+    /**
+     * The options for a quorum keyspace, minus the causal context. Calls can share a batch only if
+     * these are equal.
+     */
     io.quorate.v1.QuorumOptions quorumWithoutContext() {
         var asked = context.getQuorum();
         return asked.getContext().isEmpty() ? asked : asked.toBuilder().clearContext().build();

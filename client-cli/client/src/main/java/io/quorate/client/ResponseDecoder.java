@@ -5,7 +5,7 @@ import io.quorate.client.internal.call.ResponseHandler;
 
 import java.util.function.Function;
 
-/** Turns the response or the failure of a call into what the caller's completion takes. */
+/** Converts a call's response to a result, and passes that or the failure to the caller. */
 final class ResponseDecoder<R, T extends CallResult> implements ResponseHandler<R> {
 
     final Completion<? super T> completion;

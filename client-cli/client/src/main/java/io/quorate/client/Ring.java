@@ -60,7 +60,7 @@ public record Ring(
                 Optional.empty());
     }
 
-    /** A ring that is not waiting for any unreachable replica. */
+    /** Creates a ring in which no unreachable replica holds up a join or a leave. */
     public Ring(
             int copies,
             int r,

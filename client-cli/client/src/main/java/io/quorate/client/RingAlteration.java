@@ -12,7 +12,7 @@ import java.util.OptionalInt;
 public record RingAlteration(
         OptionalInt copies, OptionalInt r, OptionalInt w, List<String> replicas) {
 
-    /** Changes nothing. */
+    /** An alteration that changes nothing. */
     public static final RingAlteration NONE =
             new RingAlteration(
                     OptionalInt.empty(), OptionalInt.empty(), OptionalInt.empty(), List.of());

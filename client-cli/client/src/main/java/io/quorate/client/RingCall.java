@@ -52,8 +52,8 @@ final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
     }
 
     /**
-     * Whether the call may join a batch. It needs three quarters of its timeout left, because a
-     * batch's response may take half the timeout.
+     * Whether the call may join a batch of other calls. At least three quarters of its timeout must
+     * be left, because the batch's response may take half the timeout.
      */
     private boolean hasTimeForOthers() {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;

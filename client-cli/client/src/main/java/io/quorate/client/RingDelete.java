@@ -63,9 +63,9 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
     }
 
     /**
-     * Takes the count of deleted keys from the request that fetched the causal context, if that
-     * found the key. The delete's own count may be 0 because its replica did not have the value
-     * yet.
+     * Corrects the count of deleted keys. If the earlier request for the causal context found the
+     * key, its count is used. The delete itself may report 0, if it ran on a replica that did not
+     * have the value yet.
      */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);

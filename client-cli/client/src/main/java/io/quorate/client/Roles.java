@@ -9,9 +9,9 @@ import io.quorate.v1.RolesGrpc;
 import java.util.List;
 
 /**
- * Manages roles, which hold the rights. This needs {@link Right#ROOT}. Names are as those of {@link
- * Users}. Each method throws a {@link KvException} if the operation failed or its outcome is
- * unknown. Thread-safe. Made by {@link KvClient#roles}.
+ * Manages roles, which hold the rights. The caller needs {@link Right#ROOT}. Role names follow the
+ * same rules as the names of {@link Users}. Each method throws a {@link KvException} if the
+ * operation failed or its outcome is unknown. Thread-safe. Made by {@link KvClient#roles}.
  */
 public final class Roles {
 

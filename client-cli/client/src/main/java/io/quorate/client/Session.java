@@ -249,8 +249,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Drops deleted groups from the session's token: those that the request's token had and the
-     * response's token lacks. A member removes them only once a token has reached its size limit.
+     * Drops deleted groups from the session's token. A group counts as deleted if the request's
+     * token had it and the response's token lacks it. Members remove deleted groups only from a
+     * token that has reached its size limit.
      */
     private void forgetEnded(Floors sent, Header header) {
         if (sent.rings().size() + sent.groups().size() < Floors.VECTORS_MAX) return;
@@ -437,7 +438,10 @@ public final class Session implements Kv {
         return client.userFuture(noted(this::compared, (calls, end) -> calls.txn(txn, end)));
     }
 
-    /** Records a transaction as a read and a write, at the revision that it made or found. */
+    /**
+     * Records a transaction as both a read and a write. Its revision is the one that it created, or
+     * the current one if it changed nothing.
+     */
     private void compared(TxnResult result) {
         read(result);
         wrote(result);
@@ -458,7 +462,10 @@ public final class Session implements Kv {
         return Transaction.run(this::keyspace, client.options(), body);
     }
 
-    /** Records each part of a transaction across keyspaces as a read and a write. */
+    /**
+     * Updates the session after a multi-keyspace transaction. Each part counts as a read and a
+     * write.
+     */
     private void metAll(MultiTxnResult result) {
         result.headers().forEach(this::met);
         for (Header part : result.headers().values()) {
@@ -483,7 +490,10 @@ public final class Session implements Kv {
         return client.userFuture(noted(this::ranged, (calls, end) -> calls.range(query, end)));
     }
 
-    /** Reads a range page by page. The session counts it as seen from the first page on. */
+    /**
+     * Reads a range page by page. As soon as the first page arrives, the session's later reads are
+     * at least as recent as that page.
+     */
     @Override
     public RangePages pages(RangeQuery query) {
         return new RangePages(now(), query, page -> shown(page.header(), page.kvs()));

@@ -17,7 +17,7 @@ public record Siblings(Header header, List<Bytes> values) implements CallResult 
         return header.context();
     }
 
-    /** The read, merge and write of {@link Kv#resolve}. */
+    /** Implements {@link Kv#resolve}: reads the siblings, merges them and writes the result. */
     static PutResult resolve(
             Kv store, Bytes key, Function<List<Bytes>, Bytes> merge, long timeoutNanos) {
         long end = System.nanoTime() + timeoutNanos;

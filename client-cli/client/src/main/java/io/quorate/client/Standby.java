@@ -28,7 +28,10 @@ public final class Standby {
         DOWN,
         /** The member is waiting for the promotion of its site. */
         FROZEN,
-        /** The member serves only eventual reads: a site was promoted without it. */
+        /**
+         * The member serves only eventual reads, because a failover promoted a site without this
+         * member taking part.
+         */
         FENCED
     }
 
@@ -36,11 +39,11 @@ public final class Standby {
     public record Member(String id, String clientAddress, State state) {}
 
     /**
-     * How far a site lags in one group.
+     * How far a standby site lags in one group.
      *
      * @param keyspace the group's keyspace; {@code default} stands for all keyspaces of group 1
-     * @param behind the site has every write that was acknowledged longer ago than this; empty if
-     *     unknown
+     * @param behind the lag: the site has all acknowledged writes that are older than this. Empty
+     *     if unknown
      */
     public record Lag(int group, String keyspace, Optional<Duration> behind) {}
 
@@ -80,13 +83,12 @@ public final class Standby {
     }
 
     /**
-     * What a promotion keeps and loses.
+     * What the promotion of a standby site to primary keeps and loses.
      *
-     * @param epoch the epoch that the promotion begins
+     * @param epoch the cluster's new epoch, a number that rises at each promotion or restore
      * @param voters the members from then on
      * @param lags what each group may lose; none if the promotion was already complete
-     * @param tornKeyspaces keyspaces affected by transactions across groups that survive only in
-     *     part
+     * @param tornKeyspaces keyspaces affected by cross-group transactions that survive only in part
      * @param emptiedKeyspaces quorum keyspaces that lose all their keys
      */
     public record Promotion(
@@ -114,11 +116,14 @@ public final class Standby {
         }
     }
 
-    /** Whether a promotion is only simulated, and whether it may keep partial transactions. */
+    /**
+     * Whether a standby site's promotion is a dry run, and whether it may go ahead if only part of
+     * a transaction across groups would survive.
+     */
     public enum Mode {
         /** Only reports what the promotion would lose. */
         DRY_RUN,
-        /** Refuses a promotion that would keep only part of a transaction across groups. */
+        /** Refuses the promotion if a cross-group transaction would survive in only some groups. */
         WHOLE,
         /** Promotes even if only part of a transaction across groups survives. */
         ALLOW_TORN
@@ -172,7 +177,10 @@ public final class Standby {
         return promoteWithReport(site, coordinator, mode).promotion();
     }
 
-    /** Like {@link #promote}, and also returns the last surviving revisions. */
+    /**
+     * Like {@link #promote}, and also returns each keyspace's last surviving revision, after which
+     * its writes are lost.
+     */
     public PromotionReport promoteWithReport(String site, Member coordinator, Mode mode) {
         var request =
                 PromoteSiteRequest.newBuilder()

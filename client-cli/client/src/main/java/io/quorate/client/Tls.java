@@ -49,7 +49,10 @@ public final class Tls {
                 : fromFiles(ca, certificate, key);
     }
 
-    /** Whether a file surely is missing. A permission error must not drop the certificate. */
+    /**
+     * Whether a file is known not to exist. A permission error does not count, or the client would
+     * silently connect without its certificate.
+     */
     private static boolean isAbsent(Path file) {
         return Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
     }

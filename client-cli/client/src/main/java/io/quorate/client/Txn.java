@@ -100,7 +100,7 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
         return new Put(key, value, lease, Previous.LEFT_OUT);
     }
 
-    /** Stores a value under a key that is removed when a time is over, unless it is put again. */
+    /** Stores a value under a key. The key is removed after {@code ttl}, unless it is put again. */
     public static Put put(Bytes key, Bytes value, Duration ttl) {
         return new Put(key, value, 0, ttl, Previous.LEFT_OUT);
     }

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * The result of a transaction.
  *
- * @param header has the revision that the transaction made or, if it changed nothing, the one that
- *     it read
+ * @param header has the transaction's new revision. If the transaction changed nothing, it has the
+ *     revision that was read
  * @param branch the list of operations that the cluster ran, with their results
  */
 public record TxnResult(Header header, Branch branch) implements CallResult {

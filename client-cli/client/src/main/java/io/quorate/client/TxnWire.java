@@ -107,7 +107,9 @@ final class TxnWire {
         };
     }
 
-    /** Sets the keys of a message, which has a field for one and a field for a range. */
+    /**
+     * Sets either the single-key field or the range field of a message, depending on {@code keys}.
+     */
     static <M> M select(Keys keys, Function<ByteString, M> setKey, Function<KeyRange, M> setRange) {
         if (keys instanceof Keys.One one) return setKey.apply(one.key().byteString());
         var range = (Keys.Range) keys;

@@ -41,10 +41,10 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Wraps the future of one of very many calls.
+     * Wraps a future without capturing a stack trace, which would cost too much where calls are
+     * very frequent.
      *
-     * @param caller supplies the stack trace for a failure, because capturing one for each call
-     *     would cost too much
+     * @param caller supplies the stack trace for a failure instead
      */
     static <T> UserFuture<T> of(ClientContext core, CompletableFuture<T> source, Throwable caller) {
         return new UserFuture<>(core, source, result -> {}, caller).begun();
@@ -76,7 +76,10 @@ final class UserFuture<T> extends CompletableFuture<T> {
         core.loop.callbacks.execute(this::follow);
     }
 
-    /** Gives a failure the stack of its caller, before anybody can see the failure. */
+    /**
+     * If the call has failed, gives its exception the stack trace of the calling code. This happens
+     * before user code can see the exception.
+     */
     private void trace() {
         Optional<Throwable> stack = caller;
         if (stack.isEmpty() || !source.isCompletedExceptionally()) return;
@@ -102,7 +105,10 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return getNumberOfDependents() > 1 || either.get().getNumberOfDependents() > 0;
     }
 
-    /** Marks this future as observed. The JDK calls it for each stage that is added. */
+    /**
+     * Records that the user has chained a stage to this future, and so will see its result. The JDK
+     * calls this method for each added stage.
+     */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         isObserved = true;
@@ -120,7 +126,10 @@ final class UserFuture<T> extends CompletableFuture<T> {
                 });
     }
 
-    /** The future for blocking waits. It succeeds as soon as this future or its source is done. */
+    /**
+     * The future on which {@code get} and {@code join} block. It succeeds as soon as this future or
+     * the one that it wraps is done.
+     */
     private synchronized CompletableFuture<Object> either() {
         if (core.loop.isOnLoop()) {
             throw new IllegalStateException("the client's event loop would wait for itself");
@@ -196,13 +205,16 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.isCancelled() : source.isCancelled();
     }
 
-    /** Does nothing once the source is done, because a thread may already have taken its result. */
+    /**
+     * Does nothing once the wrapped future is done, because a waiting thread may already have taken
+     * that future's result.
+     */
     @Override
     public boolean complete(T value) {
         return !source.isDone() && super.complete(value);
     }
 
-    /** Does nothing once the source is done, because a thread may already have its result. */
+    /** Does nothing once the wrapped future is done: a thread may already have read its result. */
     @Override
     public boolean completeExceptionally(Throwable why) {
         return !source.isDone() && super.completeExceptionally(why);

@@ -77,7 +77,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
      */
     private long existedAt;
 
-    /** A watch with a client's options. */
+    /** Creates a watch that uses the client's options, such as its keyspace. */
     static RoutedCall<WatchCall> of(KvClient client, WatchQuery query, Sink sink) {
         return of(client, query, sink, Long.MAX_VALUE);
     }

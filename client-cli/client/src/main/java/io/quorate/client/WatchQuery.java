@@ -37,7 +37,7 @@ public record WatchQuery(
     public enum Previous {
         /** Each change includes the version that it replaced. */
         SHOWN,
-        /** Changes omit the versions that they replaced. */
+        /** A change event does not include the key's previous version. */
         LEFT_OUT
     }
 

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The protocol's messages, read into the client's records. */
+/** Converts protobuf messages into the client's result types. */
 final class Wire {
 
     private static final Optional<Consistency> LINEARIZABLE = Optional.of(Consistency.LINEARIZABLE);

@@ -16,7 +16,10 @@ abstract class AccountsCommand extends Subcommand {
         return report(result, text, _ -> {});
     }
 
-    /** Prints the result with more JSON fields. Warns if groups have not stored the change yet. */
+    /**
+     * Prints the result; {@code more} adds JSON fields. Warns of keyspaces whose groups have not
+     * stored the change yet, because the old rights may still hold in them.
+     */
     final int report(AccountsResult result, String text, Consumer<Json> more) throws IOException {
         List<String> lagging = result.laggingKeyspaces();
         print(

@@ -72,9 +72,10 @@ final class Backup {
     /**
      * Prepares a backup.
      *
-     * @param unconfirmed applies if no majority confirms that a snapshot has all acknowledged
+     * @param unconfirmed what to do if no majority confirms that a snapshot has all acknowledged
      *     writes
-     * @param torn applies if the snapshots have a transaction in only some of its groups
+     * @param torn what to do if the snapshots hold a cross-group transaction in only some of its
+     *     groups
      */
     Backup(KvClient client, List<String> endpoints, OnFlaw unconfirmed, OnFlaw torn) {
         this.torn = torn;
@@ -151,8 +152,9 @@ final class Backup {
     }
 
     /**
-     * Takes a snapshot of each consensus group. If there are cross-group transactions, pauses them
-     * and takes the snapshots again.
+     * Takes a snapshot of each consensus group. If the snapshots contain cross-group transactions,
+     * pauses new ones and takes all snapshots again, so that no transaction is only partly in the
+     * backup.
      */
     private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
         takeFirst(1, snapshots);
@@ -167,8 +169,8 @@ final class Backup {
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
             // If the snapshots disagree in the same way twice although no transaction was open,
-            // retrying cannot help. The cluster itself then has transactions in only some of their
-            // groups, after a recovery from a lost majority.
+            // retrying cannot help. The cluster's own data is then inconsistent: recovery from a
+            // lost majority has left some transactions applied in only some of their groups.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;

@@ -28,7 +28,7 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
      * Takes a snapshot at a member that has applied the revision {@code acknowledged}, preferably
-     * the leader. If there is none, uses the first endpoint that answered, or else any member that
+     * the leader. If no member has, uses the first endpoint that answered, or else any member that
      * has applied entries.
      *
      * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
@@ -95,8 +95,8 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
     }
 
     /**
-     * The error to throw if no member has applied any log entry. A snapshot would then show an
-     * empty keyspace, although the unapplied log may hold all its keys.
+     * The error for a group in which no member has applied any log entry. The backup must fail
+     * then: a snapshot would be empty, although the log may hold the keyspace's keys.
      */
     private IOException onlyInTheLog() {
         return new IOException(

@@ -21,12 +21,15 @@ import java.util.concurrent.TimeUnit;
  */
 final class GroupSnapshots implements AutoCloseable {
 
-    /** How often to touch each snapshot. A member deletes one that is idle for a minute. */
+    /**
+     * How often to tell members that their snapshots are still needed. A member deletes a snapshot
+     * that is unused for a minute.
+     */
     private static final long KEEP_ALIVE_SECONDS = 15;
 
     /**
-     * Two groups of which one has cross-group transactions that the other lacks, and the difference
-     * between their checksums.
+     * Two groups whose snapshots disagree on which of their shared transactions they contain. The
+     * difference is between their checksums of those transactions.
      */
     record Tear(int group, int other, long difference) {
 
@@ -55,7 +58,10 @@ final class GroupSnapshots implements AutoCloseable {
         held.put(group, snapshot);
     }
 
-    /** Removes a group's snapshot, which the caller must close. Empty if the group was deleted. */
+    /**
+     * Takes a group's snapshot out of this collection; the caller must close it. Empty if the group
+     * was deleted.
+     */
     Optional<HeldSnapshot> remove(int group) {
         return Optional.ofNullable(held.remove(group));
     }
@@ -65,7 +71,7 @@ final class GroupSnapshots implements AutoCloseable {
         return held.get(Groups.FIRST).part();
     }
 
-    /** The other consensus groups, with their keyspaces. */
+    /** The consensus groups other than group 1: each group's number, and its keyspace's name. */
     SortedMap<Integer, String> others() {
         var others = new TreeMap<>(first().otherGroups());
         others.keySet().removeAll(first().rings());

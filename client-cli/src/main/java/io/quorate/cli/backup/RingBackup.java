@@ -33,7 +33,10 @@ final class RingBackup {
     /** How long to wait for anti-entropy to bring one replica up to date. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The timeout for reading all replicas if one of them has just failed a status request. */
+    /**
+     * The shorter timeout for a read from all replicas, used when one of them has just failed a
+     * status request and is probably down.
+     */
     private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 
     private static final long PAUSE_NANOS = 100_000_000;
@@ -87,8 +90,9 @@ final class RingBackup {
     }
 
     /**
-     * Reads all keys, and returns a session token that covers all writes made with the keyspace's
-     * write quorum W. If all replicas answer, it also covers writes made with a smaller W.
+     * Reads all keys in a session, and returns its token. A read with that token sees all writes
+     * acknowledged so far with the keyspace's write quorum W. If all replicas answered, it also
+     * sees writes made with a smaller W.
      */
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
@@ -98,9 +102,9 @@ final class RingBackup {
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         Optional<Token> ofAll = readAll(ring.replicas().size(), forAll);
-        // If the read of all replicas failed, read only enough to overlap every write quorum. That
-        // is unsafe while the keyspace is being altered: writes made with the old W may be on fewer
-        // replicas.
+        // If reading all replicas failed, read just enough of them to overlap every write quorum.
+        // Skip that fallback while the keyspace's quorums or replicas are changing: writes made
+        // with the old W may be on fewer replicas.
         if (ofAll.isPresent() || ring.target().isPresent()) return ofAll;
         return readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout);
     }

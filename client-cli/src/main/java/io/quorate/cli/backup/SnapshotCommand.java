@@ -215,8 +215,8 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Summarizes a backup. The file totals cover all groups; the revision and the log position are
-     * those of group 1.
+     * Summarizes a backup. The file totals cover all groups. Each group has its own revision and
+     * log position; only those of group 1, the metadata group, are shown.
      */
     private String report(
             SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {

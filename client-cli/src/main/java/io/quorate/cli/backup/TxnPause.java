@@ -64,7 +64,10 @@ final class TxnPause implements AutoCloseable {
         return isDrained;
     }
 
-    /** Extends the pause of each group, and returns how many transactions are open. */
+    /**
+     * Keeps the paused groups from starting cross-group transactions for {@code duration} more.
+     * Returns how many such transactions are still open.
+     */
     private int renew(Duration duration) {
         Map<Integer, CompletableFuture<Transactions.Paused>> responses = new TreeMap<>();
         for (int group : paused) responses.put(group, transactions.pauseAsync(group, duration));
@@ -80,7 +83,10 @@ final class TxnPause implements AutoCloseable {
         return open;
     }
 
-    /** Resumes all groups, since even a failed request may have paused its group. */
+    /**
+     * Resumes transactions in all groups, since even a pause request that failed may have taken
+     * effect.
+     */
     @Override
     public void close() {
         paused.addAll(groups);

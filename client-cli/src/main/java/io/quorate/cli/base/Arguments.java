@@ -25,8 +25,8 @@ public final class Arguments {
     private Arguments() {}
 
     /**
-     * The exact form of {@code main}'s arguments, or the arguments themselves if the system does
-     * not show it.
+     * The arguments of {@code main} with their original bytes, which the JVM's decoding may have
+     * lost. Returns them unchanged if the operating system does not expose those bytes.
      */
     public static String[] exact(String[] args) {
         boolean ascii = true;

@@ -73,7 +73,7 @@ public interface Clients {
     final class Pooled implements Clients, AutoCloseable {
 
         /**
-         * The limit on pooled clients; one more closes them all. That is rare, because most
+         * The most pooled clients. Opening one more closes them all. That is rare, because most
          * commands in a shell have the same settings and share a client.
          */
         private static final int OPEN_MAX = 8;

@@ -27,7 +27,10 @@ import java.util.SequencedMap;
  */
 final class ContextFile {
 
-    /** The context of commands that name neither a context nor endpoints. */
+    /**
+     * The name of the context (a saved set of connection settings) that a command uses if it names
+     * neither a context nor endpoints.
+     */
     private static final String DEFAULT = "default";
 
     private static final int BYTES_MAX = 1 << 20;

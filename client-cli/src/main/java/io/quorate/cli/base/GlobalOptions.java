@@ -50,7 +50,9 @@ public final class GlobalOptions {
             };
         }
 
-        /** Parses a consistency level. For "session", the error points to {@code --session}. */
+        /**
+         * Parses a consistency level. It rejects "session" with a hint to use {@code --session}.
+         */
         static final class Names implements ITypeConverter<Level> {
             @Override
             public Level convert(String name) {
@@ -208,8 +210,8 @@ public final class GlobalOptions {
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
         // If the command line gives a user's certificate and no other login, ignore passwords and
-        // API keys from the environment or a context. The member would prefer them to the
-        // certificate.
+        // API keys from the environment or a kvctl context. Otherwise the server would authenticate
+        // by those, and not by the certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)

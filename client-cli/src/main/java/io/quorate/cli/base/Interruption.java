@@ -19,7 +19,7 @@ public final class Interruption {
     /** The default grace period: how long a cancelled command has to print its outcome. */
     private static final Duration GRACE_DEFAULT = Duration.ofSeconds(3);
 
-    /** Never counted down: a wait for it ends at its timeout, or with the process. */
+    /** A latch that is never released. Waiting on it blocks until the timeout or process exit. */
     private final CountDownLatch processEnds = new CountDownLatch(1);
 
     private final BooleanSupplier readerGone;
@@ -29,7 +29,10 @@ public final class Interruption {
     private Duration grace = GRACE_DEFAULT;
     private boolean isUnread;
 
-    /** Creates a handler that does not watch for a closed pipe, for output read in this process. */
+    /**
+     * Creates a handler that does not watch for a closed output pipe. Use it when this same process
+     * reads the command's output.
+     */
     public Interruption() {
         this(() -> false);
     }

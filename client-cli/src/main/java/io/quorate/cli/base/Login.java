@@ -30,7 +30,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** This login as environment variables. Empty values override those of the process. */
+    /**
+     * This login as environment variables. A setting that the login lacks gets an empty value,
+     * which hides the variable that the process may have inherited.
+     */
     Map<String, String> environment() {
         return Map.of(
                 USER, user.orElse(""),
@@ -39,8 +42,9 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Completes a login from the contexts file with the environment's password file, if that is for
-     * the same user. Any other secret in the environment is assumed to be for another cluster.
+     * Adds the password file from the environment variables to this login from the contexts file,
+     * if it is for the same user. Other secrets in the environment are ignored, because they are
+     * assumed to be for another cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

@@ -93,12 +93,14 @@ public abstract class Subcommand extends KvctlCommand {
         }
     }
 
-    /** Prints an error that kvctl itself has found, and after which nothing was changed. */
+    /** Prints an error that kvctl found by itself, and reports that nothing was changed. */
     public final void printError(String reason, String why) {
         printError(reason, Outcome.NOT_DONE, why);
     }
 
-    /** Prints an error after which nothing was changed, and returns the exit code of a refusal. */
+    /**
+     * Prints the error of a command that changed nothing, and returns the exit code of a refusal.
+     */
     public final int refuse(String reason, String why) {
         printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;

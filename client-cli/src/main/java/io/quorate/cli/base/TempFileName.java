@@ -10,7 +10,10 @@ public final class TempFileName {
 
     private TempFileName() {}
 
-    /** A name in the same directory, and so on the same disk, that only this process uses. */
+    /**
+     * A temporary name that only this process uses. It is in the same directory as the file, and so
+     * on the same disk.
+     */
     public static Path of(Path file) {
         String own = ProcessHandle.current().pid() + "-" + LAST.incrementAndGet();
         return file.resolveSibling(file.getFileName() + "." + own + ".part");

@@ -18,8 +18,8 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that may identify a user. That is any certificate but
-     * a node's, because members can take the user's name from its common name.
+     * Whether the directory has a certificate that may identify a user. Every certificate but a
+     * node's may, because the server can read its common name as a user name.
      */
     static boolean isIn(Path directory) {
         try {

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a fixed number of requests outstanding: as soon as one ends, the next begins. Except for
- * {@link #soFar} and {@link #stop}, all state belongs to the target's thread. So a request costs no
- * switch between threads and no object of its own.
+ * {@link #soFar} and {@link #stop}, everything runs on the thread of the {@code Target}, which
+ * sends the requests. So a request needs no thread switch and allocates no object.
  */
 public final class ClosedLoop {
 

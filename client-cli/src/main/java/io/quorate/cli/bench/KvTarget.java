@@ -25,9 +25,10 @@ public final class KvTarget {
     private final Bytes[] values;
 
     /**
-     * A target that spreads its keys evenly over keyspaces.
+     * A benchmark target that spreads its keys evenly over keyspaces.
      *
-     * @param keyspaces views of one client, so that one thread completes all requests
+     * @param keyspaces a client for each keyspace, all derived from one client, so that one thread
+     *     completes all requests
      * @param valueBytes the size of each value
      */
     public KvTarget(List<KvClient> keyspaces, int valueBytes) {
@@ -83,7 +84,7 @@ public final class KvTarget {
         };
     }
 
-    /** Whether any of the {@link #puts} that a report counts may have taken effect. */
+    /** Whether any put may have taken effect, judging by the report of a run of {@link #puts}. */
     public static boolean mayHaveStored(BenchReport puts) {
         return puts.latencies().getTotalCount() > 0
                 || puts.errors().keySet().stream()

@@ -33,7 +33,10 @@ final class KeyspaceFormatter {
         return max == 0 ? held + unit : held + " of " + max + unit;
     }
 
-    /** Prints one keyspace, and warns if its counts come from a member that is not a replica. */
+    /**
+     * Prints one keyspace. Warns if its key and byte counts come from a member that is not one of
+     * its replicas.
+     */
     static void print(Subcommand command, KeyspaceResult result) throws IOException {
         command.print(describe(result.keyspace()), json -> fields(json, result));
         String node = result.header().node();

@@ -42,8 +42,8 @@ final class RebalancePlan {
             replicas.forEach(member -> plan.copies.merge(member, 1, Integer::sum));
         }
         while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
-            // The loop ends, since each move improves the spread over the zones or, without harming
-            // that, the balance between the members.
+            // The loop ends, because each move either spreads the replicas better over the zones,
+            // or balances the members better without making that spread worse.
         }
         List<Move> moves = new ArrayList<>();
         placed.forEach((ring, to) -> moves.add(new Move(ring, replicas(ring), List.copyOf(to))));

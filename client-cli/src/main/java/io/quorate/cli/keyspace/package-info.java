@@ -1,6 +1,6 @@
 /**
- * {@code kvctl keyspace}: creates, shows, alters, recovers and deletes keyspaces. Of other commands
- * it knows only {@code cli.status}.
+ * {@code kvctl keyspace}: creates, shows, alters, recovers and deletes keyspaces. The only other
+ * command package that it depends on is {@code cli.status}.
  *
  * <p>Start reading at {@code KeyspaceCommand}.
  */

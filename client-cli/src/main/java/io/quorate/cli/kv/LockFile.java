@@ -24,7 +24,10 @@ final class LockFile implements AutoCloseable {
      */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** The mark in a lock file that has been removed. */
+    /**
+     * Written into the lock file after it is deleted. It tells a process that still has the file
+     * open that this file no longer is the lock.
+     */
     private static final byte[] RELEASED_MARK = {'.'};
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -91,7 +94,8 @@ final class LockFile implements AutoCloseable {
     }
 
     /**
-     * Releases the lock. First marks the file as removed, for a process that already has it open.
+     * Deletes the file and releases the lock. Before the release, it writes a mark into the deleted
+     * file, so that a process that already has the file open sees that it was deleted.
      */
     @Override
     public void close() throws IOException {

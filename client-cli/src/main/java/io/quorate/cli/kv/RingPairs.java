@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** Gathers the pairs of a file for a quorum keyspace. Adjacent pairs with one key stay together. */
+/**
+ * Batches the key-value pairs of a file for writing to a quorum keyspace. Adjacent pairs with the
+ * same key are written together, as several values of that key.
+ */
 final class RingPairs {
 
     private final RingWrites writes;

@@ -73,7 +73,7 @@ final class SessionFile {
         }
     }
 
-    /** Whether the command belongs to a session. */
+    /** Whether a session file was given, so that the command runs in a session. */
     boolean isNamed() {
         return file.isPresent();
     }

@@ -26,7 +26,10 @@ final class ByteExactCommandLine {
 
     private ByteExactCommandLine() {}
 
-    /** The arguments unchanged if Java can encode them, or else wrapped in the decoding script. */
+    /**
+     * The command line unchanged if the locale's charset can encode it. Otherwise, a shell command
+     * that receives the arguments as octal escapes, decodes them and runs them.
+     */
     static List<String> of(List<String> words) {
         Charset charset = Charset.forName(System.getProperty(CHARSET_PROPERTY));
         if (words.stream().allMatch(word -> charset.newEncoder().canEncode(word))) return words;

@@ -110,7 +110,10 @@ final class ChildProcess {
         return Files.exists(PROCESSES.resolve(Long.toString(process.pid())));
     }
 
-    /** Signals the running processes, again and again. Returns whether all have ended. */
+    /**
+     * Keeps signaling the processes that still run, for up to {@code nanos}. Returns whether all
+     * have exited.
+     */
     private boolean signalUntilExit(long nanos, Consumer<ProcessHandle> signal) {
         long deadline = System.nanoTime() + nanos;
         while (true) {

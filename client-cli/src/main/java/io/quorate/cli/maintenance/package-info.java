@@ -1,6 +1,6 @@
 /**
- * {@code kvctl compact} and {@code kvctl digest}: history compaction and the corruption check. Of
- * other commands it knows only {@code cli.status}.
+ * {@code kvctl compact} and {@code kvctl digest}: history compaction and the corruption check. The
+ * only other command package that this one uses is {@code cli.status}.
  *
  * <p>Each command is one class.
  */

@@ -55,8 +55,8 @@ final class JoinCommandLine {
 
     /**
      * The {@code --site} flag for a new node; empty if the cluster uses no sites. Without the flag,
-     * the node would form a site of its own. With {@code --standby-timeout}, members stop unless a
-     * majority of each site answers, so losing that one node would stop the cluster.
+     * the node would form a site of its own. Losing that node would then stop a cluster that uses
+     * {@code --standby-timeout}, which requires a majority of every site to answer.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";

@@ -64,7 +64,10 @@ public final class MemberWriteQuorumCommand extends MemberChangeCommand {
         if (size > 0) streams.line("Write quorum: " + meaning(size) + ".");
     }
 
-    /** What a write quorum costs, as a sentence without a full stop. */
+    /**
+     * Explains to the user what a write quorum of this size means for writes, elections and lost
+     * disks. The sentence has no full stop.
+     */
     private static String meaning(int size) {
         return "writes need %s voters and elections all but %s, and %s lost disks may lose a write"
                 .formatted(size, size - 1, size);

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl member}: lists the members and changes the membership. Of other commands it knows
- * only {@code cli.status}.
+ * {@code kvctl member}: lists the members and changes the membership. The only other command
+ * package that this one uses is {@code cli.status}.
  *
  * <p>Start reading at {@code MemberChangeCommand}.
  */

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks in an import's dry run whether all keys fit the keyspace's limits. An imported key may
- * overwrite an existing one, so this check keeps the size of every key in memory. It therefore runs
- * only if the existing and imported totals, simply added up, exceed a limit.
+ * Checks in an import's dry run whether all keys fit the keyspace's limits. To count overwritten
+ * keys correctly, it keeps the size of every key in memory. That is costly, so it runs only if the
+ * existing and imported totals together exceed a limit.
  */
 final class CapacityCheck {
 
@@ -47,7 +47,10 @@ final class CapacityCheck {
         }
     }
 
-    /** Whether the keyspace would exceed a limit if no imported key replaced an existing one. */
+    /**
+     * Whether the import needs a key-by-key capacity check. It does if the keyspace would exceed a
+     * limit when every imported key is counted as new.
+     */
     static boolean isNeeded(Keyspace keyspace, ImportStats stats, long expiringKeys) {
         return exceeds(keyspace.keys() + stats.count(KeyOutcome.STORED), keyspace.keysMax())
                 || exceeds(keyspace.bytes() + stats.bytes(), keyspace.bytesMax())

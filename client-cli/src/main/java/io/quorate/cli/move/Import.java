@@ -91,10 +91,10 @@ final class Import {
     }
 
     /**
-     * Stores the keys, and returns warnings.
+     * Imports the keys, and returns warnings.
      *
-     * @param target the header of a response about the target keyspace
-     * @param file the checkpoint, which is deleted when the import is complete
+     * @param target a response header from the target keyspace, for its cluster id and epoch
+     * @param file the checkpoint file, which is deleted when the import is complete
      */
     List<String> run(Source source, KvClient client, Header target, Optional<Path> file)
             throws IOException {

@@ -73,7 +73,10 @@ final class ImportBatcher {
         waitingBytes += entry.bytes();
     }
 
-    /** Notes a key that an earlier run stored, so that later elements are added to its set. */
+    /**
+     * Records that an earlier run of this import already stored a key. If the key holds a set,
+     * later lines then add to that set instead of replacing it.
+     */
     void skip(Entry entry) {
         if (policy.of(entry) == KeyOutcome.STORED) begunSets.add(entry.key());
     }

@@ -100,8 +100,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // Use the exit code UNREACHABLE for an unknown outcome. The failed request can be a
-            // query for a lease's TTL, which goes through the log like a write but changes no key.
+            // If a request's outcome is unknown, exit with UNREACHABLE, not with the code for a
+            // write that may have happened. The request may be a query for a lease's TTL, which
+            // goes through the log like a write but changes no key.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

@@ -51,7 +51,10 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
         }
     }
 
-    /** Extends the valid part by one line. A key counts only once its last value is read. */
+    /**
+     * Adds one line to the valid part of an interrupted export. A key with several values counts as
+     * exported only once the line with its last value is read.
+     */
     private static PartialExport extended(
             Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {
         var text = new StringReader(UTF_8.newDecoder().decode(line).toString());

@@ -11,7 +11,10 @@ import java.util.Map;
 /** Grants one lease for each lease of the import's source, so that keys still expire together. */
 final class SharedLeases {
 
-    /** The most leases to remember: the limit of a cluster. A forgotten lease is granted again. */
+    /**
+     * The most leases to remember, which is as many as a cluster may have. If a forgotten lease
+     * appears again in the source, a new one is granted for it.
+     */
     private static final int KNOWN_MAX = 100_000;
 
     /** Attempts for each grant. A retry is safe: a duplicate lease has no keys, and expires. */
@@ -28,7 +31,10 @@ final class SharedLeases {
         this.leases = leases;
     }
 
-    /** Grants a lease for each name that has none yet, with the given time to live. */
+    /**
+     * For each named lease of the import's source, grants a lease with the given time to live,
+     * unless one was granted already.
+     */
     void grant(Map<String, Duration> ttls) {
         var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
         known.putAll(ConcurrentCalls.call(missing, name -> grant(ttls.get(name))));

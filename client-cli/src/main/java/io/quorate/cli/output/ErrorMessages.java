@@ -41,7 +41,7 @@ public final class ErrorMessages {
         return "kvctl " + verb + ": " + cause(why) + "; " + outcome(verb, options, why) + ".";
     }
 
-    /** What went wrong and why, without what became of the command. */
+    /** Describes what went wrong and why, but not whether the command took effect. */
     public static String cause(KvException why) {
         String facts = why.facts().isEmpty() ? "" : " (" + why.facts() + ")";
         return SpecialErrorMessage.of(why)
@@ -158,7 +158,9 @@ public final class ErrorMessages {
         return new Summary(ExitCode.UNREACHABLE, description);
     }
 
-    /** What became of the command, and what to do now. */
+    /**
+     * The part of an error message that says whether the command took effect, and what to do now.
+     */
     private static String outcome(String verb, Set<String> options, KvException why) {
         return switch (why.outcome()) {
             case DONE -> "the " + verb + " took effect all the same";

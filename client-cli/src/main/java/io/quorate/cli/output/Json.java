@@ -131,7 +131,7 @@ public final class Json {
         return end();
     }
 
-    /** Writes a list with an object for each value, which has only the field "value". */
+    /** Writes the values as a JSON array of objects, each with the single field "value". */
     public Json values(String name, List<Bytes> values) {
         return objects(name, values, value -> field("value", value));
     }

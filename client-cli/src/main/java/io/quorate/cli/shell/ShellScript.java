@@ -34,7 +34,7 @@ final class ShellScript implements Shell.Lines {
     public Optional<String> next() throws IOException {
         if (interruption.isInterrupted()) return Optional.empty();
         String next = in.readLine();
-        // The interruption may have come during the wait for the line.
+        // Check again: the script may have been interrupted while it waited for the line.
         if (next == null || interruption.isInterrupted()) return Optional.empty();
         byte[] bytes = next.getBytes(EACH_BYTE);
         return Optional.of(Arguments.string(line++ == 0 ? ByteOrderMark.strip(bytes) : bytes));

@@ -36,9 +36,9 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
     }
 
     /**
-     * The groups of the members that can be found from some endpoints.
+     * Discovers the members from the given endpoints, and fetches their groups.
      *
-     * @throws KvException if no member lists them
+     * @throws KvException if no member lists its groups
      */
     public static List<GroupView> require(KvClient client, List<String> endpoints) {
         List<GroupView> all = fetch(client, MemberStatuses.fetch(client, endpoints));

@@ -101,7 +101,7 @@ public record MemberStatuses(List<Row> rows) {
         }
     }
 
-    /** Starts all requests, and then waits for their rows. */
+    /** Starts all status requests, and only then waits for the results, so they run in parallel. */
     private static List<Row> all(Stream<CompletableFuture<Row>> asked) {
         return asked.toList().stream().map(CompletableFuture::join).toList();
     }

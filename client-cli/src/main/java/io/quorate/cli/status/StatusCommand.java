@@ -127,7 +127,7 @@ public final class StatusCommand extends Subcommand {
         if (groups.size() > 1) json.objects("groups", groups, group -> group.fields(json));
     }
 
-    /** Adds the list of members to the object that is open. */
+    /** Adds the list of members to the JSON object that is being written. */
     public static void members(Json json, MemberStatuses cluster) {
         json.objects("members", cluster.rows(), row -> fields(json, cluster, row));
     }

@@ -53,7 +53,7 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
         table.print(streams);
     }
 
-    /** Adds all groups to the object that is open. */
+    /** Adds all groups to the JSON object being written, unless there is only one group. */
     void fields(Json json) {
         if (groups.size() <= 1) return;
         json.objects(

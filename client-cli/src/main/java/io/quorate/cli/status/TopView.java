@@ -51,7 +51,7 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
         return applied;
     }
 
-    /** The rate of the cluster: that of its fastest member. */
+    /** How many log entries the cluster applies per second, taken from its fastest member. */
     private double entriesPerSecond() {
         return rates.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
     }

@@ -184,7 +184,7 @@ final class TxnParser {
         By by = By.key;
         Order order = Order.asc;
         Statement rest = statement.skip(1);
-        // Parse options, two words each, while two more words remain for the range's bounds.
+        // Each option takes two words. Stop before the last two words, which are the range.
         for (; rest.size() >= 4; rest = rest.skip(2)) {
             String option = rest.word(0);
             if (option.equals("--limit")) limit = number(rest, 1, Long::parseLong);
@@ -201,7 +201,7 @@ final class TxnParser {
         return RangeOptions.sorted(whole.limitedTo(limit), by, order);
     }
 
-    /** The choice whose name is the statement's word at an index. */
+    /** Parses the statement's word at index {@code at} as the name of one of the choices. */
     private static <T> T oneOf(Statement statement, int at, List<T> choices)
             throws SyntaxException {
         String word = statement.word(at);

@@ -46,7 +46,7 @@ final class TxnTokenizer {
             return words.getFirst().equals("in");
         }
 
-        /** A word as the bytes of a key or a value. */
+        /** The statement's word at this index, converted to the bytes of a key or a value. */
         Bytes bytes(int at) {
             return Subcommand.bytes(words.get(at));
         }
@@ -65,7 +65,7 @@ final class TxnTokenizer {
     /** The parentheses of the current compare that are not closed yet, innermost first. */
     private final Deque<Parenthesis> open = new ArrayDeque<>();
 
-    /** What a pair of parentheses in a compare is for. */
+    /** What a pair of parentheses means in a transaction's condition. */
     private enum Parenthesis {
         AROUND_KEY,
         AROUND_MORE,
@@ -136,7 +136,10 @@ final class TxnTokenizer {
         else open.push(inWord ? Parenthesis.PART_OF_WORD : Parenthesis.AROUND_MORE);
     }
 
-    /** Reads a parenthesis. It is kept in a word such as {@code job()}, and dropped elsewhere. */
+    /**
+     * Reads a parenthesis. One that is part of a word, as in {@code job()}, is kept. Any other ends
+     * the current word and is dropped.
+     */
     private void parenthesis(char c) throws SyntaxException {
         if (c == '(') opens();
         if (open.isEmpty()) throw unquoted();

@@ -45,8 +45,8 @@ final class AccessRecorder {
     }
 
     /**
-     * Makes a write to {@code w} replicas, and records it unless it certainly had no effect. The
-     * other parameters are those of {@link Access}.
+     * Runs a write with write quorum {@code w}, and adds it to the history unless it certainly had
+     * no effect. The other parameters are those of {@link Access}.
      */
     Header write(
             Kind kind,

@@ -42,11 +42,11 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Makes one random call. All callers share one key at a time. Each increment of a key uses a
-     * different amount, so the callers move to a new key when the amounts run out.
+     * Makes one random call on a counter or a set. All callers work on the same key. Each increment
+     * of a key adds a different amount, so they move on to a new key when the amounts run out.
      *
-     * @param replicas the read and write quorum that {@code store} is set to
-     * @throws io.quorate.client.KvException if it failed
+     * @param replicas the read and write quorum size that {@code store} uses
+     * @throws io.quorate.client.KvException if the call failed
      */
     public Header work(Kv store, int replicas, RandomGenerator random) {
         long number = operations.getAndIncrement();

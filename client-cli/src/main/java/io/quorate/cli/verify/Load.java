@@ -15,7 +15,10 @@ public enum Load {
         this.singleRequests = singleRequests;
     }
 
-    /** How many single requests a client makes before it sends a burst or takes the lock. */
+    /**
+     * How many ordinary requests a client sends between two special scenarios, such as a burst of
+     * writes or taking a lock.
+     */
     int singleRequests() {
         return singleRequests;
     }

@@ -35,7 +35,7 @@ record LockClient(
                     .tryLock(executor.key(LOCK), LOCK_WAIT)
                     .ifPresent(this::write);
         } catch (KvException notLocked) {
-            // Ignore a failure to lock: the history records only the writes, which do not throw.
+            // Only taking the lock can throw. Ignore that: the history records only writes.
         }
     }
 

@@ -36,7 +36,7 @@ final class MemberClients implements AutoCloseable {
 
         private volatile KvClient client;
 
-        /** The id of the member that first answered the current client; empty until one has. */
+        /** The id of the first member that answered {@code client}; empty until one has. */
         private String node;
 
         private Member(KvClient.Builder opener) {
@@ -51,9 +51,9 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces the client if another member than its own has answered, because a client that
-         * has failed over would stay there. A new client knows only its own member's address, so
-         * the first answer identifies that member.
+         * Replaces this member's client if a different member has answered, because a client that
+         * has failed over would keep using that other member. The first answer reveals this
+         * member's id, since a new client knows only this member's address.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered
@@ -115,7 +115,7 @@ final class MemberClients implements AutoCloseable {
         return members.get(start % members.size());
     }
 
-    /** The client for a member's final reads, by the index of its address. */
+    /** The client for the reads at the end of a run, from the member with this index. */
     KvClient forLastReads(int index) {
         KvClient client = members.get(index).client;
         return client.with(client.options().withTimeout(LAST_READ_TIMEOUT));

@@ -99,7 +99,7 @@ final class OperationGenerator {
         return reads;
     }
 
-    /** Range reads that together cover all keys of the run except the lists. */
+    /** Range reads that together cover all the workload's keys, except those that hold lists. */
     static List<Invocation> ranges() {
         return Stream.of("r/", BurstClient.PIPELINED, BurstClient.ONCE, LockClient.FENCED)
                 .map(folder -> range(folder, Level.LINEARIZABLE))

@@ -24,7 +24,10 @@ record OperationStats(String kind, long ok, long fail, long unknown, Histogram l
     /** The significant digits of a latency in the histogram. */
     private static final int DIGITS = 3;
 
-    /** The stats of a history, by kind of operation. Writes that are meant to fail are left out. */
+    /**
+     * The stats of a history, by kind of operation. Leaves out the writes that test fencing by
+     * using an ended lock, since they are meant to fail.
+     */
     static List<OperationStats> of(History history) {
         Map<String, List<Operation>> kinds = new TreeMap<>();
         for (Operation operation : history.operations()) {

@@ -28,12 +28,15 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Creates quorum keyspaces of siblings, counters and sets, runs clients on them, checks the
- * history, and deletes the keyspaces.
+ * Creates three kinds of quorum keyspace: one that keeps concurrent values (siblings), one of
+ * counters and one of sets. Runs clients on them, checks the history, and deletes them.
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
-    /** After this many operations a new key replaces the oldest, to bound the work per key. */
+    /**
+     * After every this many operations, the workload replaces its oldest key with a new one, so
+     * that no key's history grows without bound.
+     */
     private static final int OPERATIONS_PER_KEY = 100;
 
     /** How long the replicas may take to agree when the clients have ended. */
@@ -58,7 +61,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     private final String keyspace;
     private final AccessRecorder recorder = new AccessRecorder();
 
-    /** Prepares a run. No keyspace may have the name {@code keyspace} yet. */
+    /** Prepares a run, which creates {@code keyspace}. That keyspace must not exist yet. */
     public QuorumWorkloadRun(KvClient client, String keyspace, WorkloadRun.Settings settings) {
         super(client.keyspace(keyspace), settings);
         this.keyspace = keyspace;
@@ -151,7 +154,8 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
                 read.accept(r);
                 return r;
             } catch (KvException unanswered) {
-                // Try again with one replica fewer.
+                // Too few replicas answered. Try the read again with a quorum that is smaller by
+                // one.
             }
         }
         return 0;
@@ -177,9 +181,9 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     }
 
     /**
-     * The keys and values that one member stores; empty if it does not answer. It uses an eventual
-     * read, which asks one replica. At any other level, the client would send the read to the
-     * member that took its last write.
+     * The keys and values that one member stores; empty if it does not answer. The read is
+     * eventual, so only that member's replica is asked. At any other consistency level, the client
+     * would send the read to whichever member took its last write.
      */
     private static Optional<Map<String, List<String>>> contentOf(KvClient member) {
         try {

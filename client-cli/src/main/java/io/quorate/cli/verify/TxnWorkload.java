@@ -27,9 +27,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Transactions across keyspaces, and their checks. Clients transfer between {@link Accounts} and
- * audit them. They also read lists and append to them, in transactions across keyspaces and alone.
- * Thread-safe.
+ * A workload of transactions across keyspaces, and its checks. Clients transfer between {@link
+ * Accounts} and check the total. They also read lists and append to them, both inside and outside
+ * such transactions. Thread-safe.
  */
 public final class TxnWorkload {
 

@@ -49,7 +49,10 @@ record VerifyReport(
                 heading, keyspace, Optional.of(round), seen, settings.model(), findings);
     }
 
-    /** Checks a saved history. Throws {@link IllegalArgumentException} if a checker cannot. */
+    /**
+     * Checks a saved history. Throws {@link IllegalArgumentException} if a checker cannot handle
+     * that history.
+     */
     static VerifyReport ofFile(Path file, History seen, Model model) {
         String heading = file + ": " + seen.size() + " operations, held to " + model;
         var findings =

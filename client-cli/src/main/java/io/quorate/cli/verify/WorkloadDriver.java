@@ -33,7 +33,7 @@ public abstract class WorkloadDriver<R> {
     interface ClientFactory {
 
         /**
-         * Returns one step of a client, which the driver runs again and again.
+         * Creates a task that runs one step of a client. The driver runs it again and again.
          *
          * @param number the client's number, from 1
          */
@@ -68,7 +68,7 @@ public abstract class WorkloadDriver<R> {
         isStopped = true;
     }
 
-    /** How many steps of clients threw a {@link KvException}. */
+    /** How many times a workload client's step threw a {@link KvException}. */
     long failures() {
         return failures.get();
     }

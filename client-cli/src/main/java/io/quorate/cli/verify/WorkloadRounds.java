@@ -101,7 +101,7 @@ final class WorkloadRounds {
         }
     }
 
-    /** The members that did not answer the last reads of some round. */
+    /** The members that did not answer the final reads at the end of at least one test round. */
     List<String> unread() {
         return List.copyOf(unread);
     }

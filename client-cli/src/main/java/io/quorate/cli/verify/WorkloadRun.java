@@ -33,8 +33,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
 
     /**
      * Limits the memory for range reads in the history. A run ends early once its range reads have
-     * covered this many times {@code operationsMax} keys in total. Each such key takes about 300
-     * bytes in the history and the checker, or half of that if it is absent.
+     * covered {@code PAIRS_PER_OPERATION * operationsMax} keys in total. Each such key takes about
+     * 300 bytes in the history and the checker, or half of that if the key is absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -123,12 +123,18 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return readsByNode;
     }
 
-    /** The addresses of the members that failed the last reads, so that their data is unchecked. */
+    /**
+     * The addresses of the members whose data is unchecked, because the final reads from them
+     * failed.
+     */
     public List<String> unread() {
         return List.copyOf(unread);
     }
 
-    /** Grants the lease of all keys. A retry is safe: a duplicate lease is unused, and expires. */
+    /**
+     * Grants the lease to which the run's keys are attached. A retry is safe: a duplicate lease
+     * stays unused, and expires.
+     */
     private long grantLease() {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -169,8 +175,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * Does the final reads, so that the history also shows the writes that no client has read.
-     * Returns whether all reads were answered.
+     * Runs reads after the workload, to reveal the writes that no client has read yet. Returns
+     * whether all reads were answered.
      */
     private boolean read(KvClient from, List<Invocation> reads, OperationExecutor executor) {
         for (Invocation read : reads) {
@@ -181,7 +187,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return true;
     }
 
-    /** Reads from each member, since one that lost its disk may lack what the others still have. */
+    /**
+     * Reads the keys from each member separately, because a member that lost its disk may lack
+     * writes that the others still have.
+     */
     private void readEachMember(MemberClients members, OperationExecutor executor) {
         for (int i = 0; i < members.size(); i++) {
             boolean isRead = read(members.forLastReads(i), OperationGenerator.ranges(), executor);
@@ -198,7 +207,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return Optional.empty();
     }
 
-    /** Why a history is inconclusive, going by its operations alone; empty if it is not. */
+    /** Why a history proves nothing (no write was acknowledged); empty if it is usable. */
     public static Optional<String> whyInconclusiveOf(History seen) {
         boolean hasWritten =
                 seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());
@@ -232,7 +241,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         private int steps;
 
         /**
-         * Creates client {@code number} of the history, from 0. Its session is {@code number + 1}.
+         * Creates a client. The history records it as client {@code number}, counted from 0, and
+         * its session as {@code number + 1}.
          */
         Client(
                 int number,

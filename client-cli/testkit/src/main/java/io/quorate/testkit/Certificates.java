@@ -19,7 +19,9 @@ final class Certificates implements AutoCloseable {
     private final TemporaryDirectory directory = new TemporaryDirectory();
     private final String ofClients;
 
-    /** {@code ofClients} is the value of the flag {@code --client-certs}: "demand" or "ask". */
+    /**
+     * @param ofClients the nodes' {@code --client-certs} flag: "demand" or "ask"
+     */
     Certificates(String ofClients) {
         this.ofClients = ofClients;
     }

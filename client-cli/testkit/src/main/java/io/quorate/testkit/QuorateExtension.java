@@ -35,7 +35,7 @@ public final class QuorateExtension
         this(QuorateCluster::ofThree);
     }
 
-    /** Starts clusters in another way, such as {@code QuorateCluster::ofOne}. */
+    /** Starts each cluster with the given factory, such as {@code QuorateCluster::ofOne}. */
     public QuorateExtension(Supplier<QuorateCluster> start) {
         this.start = start;
     }

@@ -140,8 +140,8 @@ public final class JournalThread implements AutoCloseable {
     }
 
     /**
-     * Writes everything that was posted before, unless it has halted or lacks space, then ends the
-     * threads and closes the journal.
+     * Writes all records posted so far, unless the journal has halted or the disk is full. Then
+     * stops the threads and closes the journal.
      */
     @Override
     public void close() throws IOException {

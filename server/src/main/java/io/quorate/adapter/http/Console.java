@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Console {
 
-    /** The cluster's state as JSON. Polled once a second per caller, however many tabs it has. */
+    /**
+     * The cluster's state as JSON. The server polls it once a second for each console user, however
+     * many browser tabs that user has open.
+     */
     CompletionStage<String> clusterState(Optional<Visitor> visitor);
 
     CompletionStage<String> query(Optional<Visitor> visitor, Query request);

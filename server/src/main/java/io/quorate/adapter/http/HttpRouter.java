@@ -64,11 +64,11 @@ final class HttpRouter {
     /**
      * A request that was read completely.
      *
-     * @param caller the origin of the request
+     * @param caller the scheme, host and origin of the request, for cross-site checks
      * @param contentType the type of its body; empty if the request names none
      * @param body empty if there is none
      * @param keepAlive whether the client may send another request on this connection
-     * @param visitor who has sent it, and how
+     * @param visitor the sender's address and credential, and whether the connection is encrypted
      */
     record Request(
             DecoderResult decoded,

@@ -59,8 +59,9 @@ public final class OriginPolicy {
     }
 
     /**
-     * Whether keys may be changed: only by this server's own page. Every browser names the origin
-     * of a POST, so a request without one does not come from that page.
+     * Whether a request may change keys, which only a web page served by this server may do.
+     * Browsers send an Origin header with every POST, so a request without one is not from that
+     * page.
      */
     boolean mayChange(Caller caller) {
         boolean isSameOrigin = isOwnOrigin(caller) || caller.site().equals("same-origin");

@@ -32,7 +32,7 @@ public final class NodeLoop implements Mailboxes {
      */
     private static final long IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** If the replicas have run for this long, the loop serves its sockets before they rerun. */
+    /** After a pass over the replicas that took this long, socket I/O runs before the next pass. */
     private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final EventLoop loop;
@@ -199,8 +199,9 @@ public final class NodeLoop implements Mailboxes {
         pauses.running(now);
         afterPass.accept(now);
         if (now - begun >= LONG_PASS_NANOS && !loop.isShuttingDown()) {
-            // Schedule the next pass by timer, so that sockets are served first. Netty runs all
-            // queued tasks before I/O, and responses can keep refilling that queue.
+            // Schedule the next run of the replicas by timer, so that sockets are served first.
+            // Netty runs all queued tasks before I/O, and responses can keep refilling its task
+            // queue.
             dueNanos = now;
             var _ = loop.schedule(() -> guard(this::pass), 0, TimeUnit.NANOSECONDS);
             return;
@@ -210,7 +211,10 @@ public final class NodeLoop implements Mailboxes {
         wakeAt(dueNanos, now);
     }
 
-    /** Sets a timer to run the replicas, even if they are due now, so that I/O comes first. */
+    /**
+     * Sets a timer to run the replicas. A timer is used even if they are due now, so that the event
+     * loop handles pending I/O first.
+     */
     private void wakeAt(long nanos, long now) {
         if (nanos >= alarmNanos || loop.isShuttingDown()) return;
         alarm.ifPresent(later -> later.cancel(false));

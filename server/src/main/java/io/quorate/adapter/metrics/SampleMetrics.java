@@ -45,7 +45,10 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         return sample.get().stats();
     }
 
-    /** The metrics with this prefix that are read from one part of the sample. */
+    /**
+     * Returns a table for registering metrics with this name prefix. Their values come from {@code
+     * part} of the node's latest statistics.
+     */
     private <R> MetricTable<R> of(String prefix, Function<NodeSample, R> part) {
         return meters.row(prefix, () -> part.apply(sample.get()));
     }

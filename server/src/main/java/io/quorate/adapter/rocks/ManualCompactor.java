@@ -30,11 +30,11 @@ final class ManualCompactor implements AutoCloseable {
 
     /** Whether work remains after a compaction step. */
     enum Progress {
-        /** Another step can follow at once. */
+        /** Work remains, and the next compaction step can start at once. */
         MORE,
         /**
-         * Work waits for the scan throttle, for an old RocksDB snapshot to close, or for free
-         * space.
+         * Work remains, but must wait: for the limit on the scan rate, for an old RocksDB snapshot
+         * to close, or for free disk space.
          */
         LATER,
         DONE
@@ -70,8 +70,8 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // The column families that hold history come first, because compacting them needs almost no
-        // free space.
+        // Compact the column families that hold history first: that needs almost no free disk
+        // space.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -146,7 +146,10 @@ final class ManualCompactor implements AutoCloseable {
         private final GarbageScan scan;
         private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
-        /** Whether a garbage scan is wanted. Initially true: earlier runs may have deleted rows. */
+        /**
+         * Whether to scan for deleted rows worth compacting. Initially true, because rows may have
+         * been deleted before the restart.
+         */
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
@@ -185,8 +188,8 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         /**
-         * Scans one range, and compacts it if worthwhile. Returns false while an old RocksDB
-         * snapshot delays the pass.
+         * Scans the next key range, and compacts it if it has enough garbage. Returns false if the
+         * scan cannot start, because an open RocksDB snapshot still needs the deleted rows.
          */
         boolean step() throws RocksDBException {
             if (!isRunning && !begin()) return false;
@@ -237,7 +240,10 @@ final class ManualCompactor implements AutoCloseable {
             }
         }
 
-        /** The stored size of a range, widened to the bounds of the files that overlap it. */
+        /**
+         * The stored size of a key range, after widening it to cover every SST file that it
+         * overlaps.
+         */
         private long bytesOfFilesAround(GarbageScan.Usage range) {
             byte[] from = range.from;
             byte[] to = range.to;

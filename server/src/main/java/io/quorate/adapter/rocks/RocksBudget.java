@@ -92,8 +92,8 @@ public final class RocksBudget {
     }
 
     /**
-     * @param thread runs the memtable and file checks one at a time; it may drop a check if one is
-     *     queued
+     * @param thread runs the checks of the memtable and open-file limits, one at a time. It may
+     *     drop a check if another is already queued
      */
     RocksBudget(RocksLimits limits, Executor thread) {
 

@@ -146,7 +146,9 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /** Frees the iterator. The caller must hold the close guard, unless the store is closed. */
+    /**
+     * Frees the iterator. Unless the store is closed, the caller must hold its {@code CloseGuard}.
+     */
     void release() {
         if (released) return;
         released = true;

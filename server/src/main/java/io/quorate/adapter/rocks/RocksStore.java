@@ -400,7 +400,10 @@ public final class RocksStore implements Store {
         return isFull || isOverQuota(failure);
     }
 
-    /** RocksDB has a code for a full disk, but for a used-up quota only the system's message. */
+    /**
+     * Whether a disk quota is used up. RocksDB has no error code for that, as it has for a full
+     * disk, so this checks the operating system's error text.
+     */
     private static boolean isOverQuota(RocksDBException failure) {
         return String.valueOf(failure.getMessage()).contains("quota exceeded");
     }

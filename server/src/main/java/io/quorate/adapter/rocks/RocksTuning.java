@@ -29,9 +29,9 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * The memtable budget is divided by this to get the size of one memtable. The two busy column
-     * families (current values, and changes by revision) each have one active memtable, and up to
-     * two that are being flushed.
+     * The memtable budget is divided by this number to get the size of one memtable. Two column
+     * families are busy: current values, and changes by revision. Each has one active memtable, and
+     * up to two that are being flushed.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 

@@ -65,7 +65,7 @@ final class RocksView implements StoreView {
         }
     }
 
-    /** Forgets a closed cursor. The caller must hold the close guard. */
+    /** Forgets a closed cursor. The caller must hold the store's {@code CloseGuard}. */
     void unregister(RocksCursor cursor) {
         cursors.remove(cursor);
     }

@@ -9,13 +9,16 @@ final class ScanThrottle {
     /** The minimum pause between two passes. */
     private static final long PAUSE_NANOS_MIN = 5_000_000_000L;
 
-    /** The pause after a pass is at least this multiple of the pass's working time. */
+    /** The pause after a scan is at least this multiple of the time that the scan spent working. */
     private static final int PAUSE_FACTOR = 30;
 
-    /** Replaces {@link #PAUSE_FACTOR} during steady overwrites, when RocksDB compacts anyway. */
+    /**
+     * Used instead of {@link #PAUSE_FACTOR} while rows are steadily overwritten. Scans can be rarer
+     * then, because RocksDB compacts by itself.
+     */
     private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
 
-    /** Overwrites count as ongoing until none has been seen for this long. */
+    /** The workload counts as steadily overwriting rows until no put has come for this long. */
     private static final long LULL_NANOS_MAX = 5_000_000_000L;
 
     private long workedNanos;
@@ -31,13 +34,15 @@ final class ScanThrottle {
         workedNanos = 0;
     }
 
-    /** Adds one step's duration to the working time of the pass. */
+    /** Adds one step's duration to the working time of the current scan. */
     void worked(long begunNanos, long nowNanos) {
         endedNanos = nowNanos;
         workedNanos += nowNanos - begunNanos;
     }
 
-    /** Records recent puts, which may have overwritten rows. */
+    /**
+     * Records the time of the latest puts. They may have overwritten rows, which leaves garbage.
+     */
     void overwritten(long nowNanos) {
         overwrittenNanos = nowNanos;
     }

@@ -21,7 +21,10 @@ final class WriteThrottle {
     private long owedAtNanos;
 
     /**
-     * @param bytesPerSecond the allowed rate; 0 if there is no limit. Asked only after a refusal
+     * Creates a throttle that stays inactive until the store refuses a write.
+     *
+     * @param bytesPerSecond the allowed rate; 0 if there is no limit. Called only after such a
+     *     refusal
      */
     WriteThrottle(LongSupplier bytesPerSecond, LongSupplier clock) {
         this.bytesPerSecond = bytesPerSecond;
@@ -46,8 +49,8 @@ final class WriteThrottle {
     }
 
     /**
-     * Records a refused write. The retry must wait as long as this write and the previous one
-     * together take at the allowed rate.
+     * Records a refused write. Its retry must wait for the time that the allowed rate needs for the
+     * bytes of this write and the previous one.
      */
     void refused(int bytes) {
         isActive = true;

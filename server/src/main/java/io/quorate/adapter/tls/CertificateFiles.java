@@ -43,7 +43,9 @@ record CertificateFiles(
                                                 PemFile.read(clientCa.get(), clientCa.get()))));
     }
 
-    /** A certificate and its key. */
+    /**
+     * Reads only a server's certificate and private key from a directory, and no CA certificates.
+     */
     static Source ofServer(Path directory) {
         return resolving(
                 directory,

@@ -31,7 +31,10 @@ final class Fingerprints {
     /** The common prefix of the OIDs of all ECDSA signature algorithms. */
     private static final String ECDSA_OIDS = "1.2.840.10045.4.";
 
-    /** The group order n of each elliptic curve. All are tried, as the CA's curve is unknown. */
+    /**
+     * The order n of each supported elliptic curve, needed to compute the second valid form of an
+     * ECDSA signature. All are tried, because the CA's curve is unknown.
+     */
     private static final List<BigInteger> ORDERS =
             Stream.of("secp256r1", "secp384r1", "secp521r1").map(Fingerprints::order).toList();
 
@@ -56,7 +59,10 @@ final class Fingerprints {
         }
     }
 
-    /** The fingerprints of a verified certificate, in every form its CA may have issued it in. */
+    /**
+     * The fingerprints of all equivalent encodings of a verified certificate. Anyone can re-encode
+     * a certificate, so the CA may have issued any of them.
+     */
     static List<String> ofAllForms(X509Certificate certificate) {
         try {
             byte[] body = certificate.getTBSCertificate();

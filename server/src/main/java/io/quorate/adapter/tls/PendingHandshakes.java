@@ -107,7 +107,10 @@ final class PendingHandshakes {
             return true;
         }
 
-        /** Whether a limit has closed the connection, so that its failure is already counted. */
+        /**
+         * Whether the connection was closed for exceeding a handshake limit. Its failure is then
+         * already counted.
+         */
         boolean hasFailed() {
             return hasFailed;
         }

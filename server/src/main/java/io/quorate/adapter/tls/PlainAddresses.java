@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 final class PlainAddresses {
 
     /**
-     * How long a plain-text address is remembered if no connection to it follows. A reconnect
-     * normally comes sooner.
+     * How long to remember that an address has no TLS, if no connection to it is opened. A
+     * reconnect normally comes sooner.
      */
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -30,7 +30,10 @@ final class PlainAddresses {
         known.putIfAbsent(address, new Use());
     }
 
-    /** Whether to use plain text for a new connection. If so, remembers that until it closes. */
+    /**
+     * Whether a new connection is to use plain text instead of TLS. If so, its address stays marked
+     * as plain text at least until the connection closes.
+     */
     synchronized boolean join(Channel connection) {
         long now = System.nanoTime();
         known.values()

@@ -6,8 +6,8 @@ public enum Protocol {
     HTTP_2("h2"),
 
     /**
-     * HTTP/2 of a client that has offered HTTP/1.1 too, such as curl or a proxy. It may carry the
-     * HTTP routes beside gRPC.
+     * HTTP/2 from a client that also offered HTTP/1.1, such as curl or a proxy. The connection may
+     * carry ordinary HTTP requests as well as gRPC.
      */
     MIXED_HTTP_2("h2");
 

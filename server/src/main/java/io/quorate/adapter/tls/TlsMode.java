@@ -4,7 +4,7 @@ package io.quorate.adapter.tls;
 public enum TlsMode {
     /** Only plain text. */
     OFF,
-    /** Accepts both. Outgoing connections use TLS, or plain text if the other end has no TLS. */
+    /** Accepts TLS and plain text. Outgoing connections use TLS, unless the other end lacks it. */
     BOTH,
     /** Only TLS. */
     ONLY

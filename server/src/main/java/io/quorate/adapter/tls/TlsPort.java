@@ -93,7 +93,10 @@ public final class TlsPort {
             this.entry = entry;
         }
 
-        /** Refuses plain text on a TLS-only port, except on the HTTP port, for health probes. */
+        /**
+         * Refuses plain text if the port is set to TLS only. The HTTP port still accepts it,
+         * because health probes use it.
+         */
         @Override
         boolean plain(ChannelHandlerContext context, Protocol protocol) {
             if (mode != TlsMode.ONLY || port == Port.HTTP) {

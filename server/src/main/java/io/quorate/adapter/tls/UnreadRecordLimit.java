@@ -14,7 +14,8 @@ final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {
 
     /**
      * The most TLS records that may be written while the socket's send buffer is full. The limit is
-     * high, because HTTP/2 flow control does not hold back the two header frames of each call.
+     * high because a merely slow client can cause many records: each call sends two header frames,
+     * which HTTP/2 flow control does not hold back.
      */
     static final int RECORDS_MAX = 20_000;
 

@@ -29,7 +29,7 @@ public final class FailureDetector {
         /** The member's verified address. All datagrams to it go there, even responses. */
         Optional<InetSocketAddress> addressOf(NodeId member);
 
-        /** Sends a message on the link to the member, if that is open. */
+        /** Sends a message over the TCP connection to the member, if that connection is open. */
         void sendOnLink(NodeId member, ByteBuffer message);
 
         /**

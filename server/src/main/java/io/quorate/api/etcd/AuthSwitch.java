@@ -44,8 +44,9 @@ final class AuthSwitch {
     }
 
     /**
-     * If authentication is off, turns it on in open mode (anonymous has the role root), unless the
-     * requested account change would fail anyway. Completes when that change can be attempted.
+     * Prepares for a change of users or roles, and completes when the change can be attempted. If
+     * authentication is off, turns it on in open mode, where anonymous callers have the role root.
+     * Leaves it off if the change would fail anyway.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.caughtUp().thenCompose(_ -> open(call, canSucceed));
@@ -96,7 +97,10 @@ final class AuthSwitch {
                                         .build());
     }
 
-    /** Serves AuthEnable: revokes all roles of the user anonymous, so callers must sign in. */
+    /**
+     * Serves etcd's AuthEnable call: revokes all roles of the user "anonymous", so callers must
+     * sign in.
+     */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.caughtUp()
                 .thenCompose(
@@ -112,8 +116,9 @@ final class AuthSwitch {
     }
 
     /**
-     * Whether root could sign in once authentication is on. That needs a password for root, or a
-     * caller with a client certificate, who is assumed to be able to get one for root too.
+     * Whether the user root could sign in once authentication is on. Either root must have a
+     * password, or the caller must have a client certificate. Such a caller is assumed to be able
+     * to get a certificate for root too.
      */
     private static boolean canRootSignIn(EtcdCall call) {
         return accounts(call)

@@ -66,7 +66,10 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** Operators' methods, which a member serves even while it refuses other etcd calls. */
+    /**
+     * The methods that operators need to inspect a member. It serves them even while it refuses
+     * other etcd calls.
+     */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final Set<String> READ_ONLY =
@@ -268,12 +271,12 @@ public final class EtcdApi {
         return EtcdCall.authorization(headers);
     }
 
-    /** Whether this member turns etcd's clients away until it has caught up. Any thread may ask. */
+    /** Whether this member refuses etcd clients because it is still catching up. Thread-safe. */
     public boolean isCatchingUp() {
         return node.filter(its -> its.availability().wasBehind()).isPresent();
     }
 
-    /** Starts serving calls, once group 1 is open. */
+    /** Starts serving etcd calls. Call it once this node has opened its replica of group 1. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));
         node.get().loop().execute(node.get().availability()::check);
@@ -336,7 +339,8 @@ public final class EtcdApi {
     }
 
     /**
-     * Registers a method that changes users or roles, and may first have to turn authentication on.
+     * Registers a method that changes users or roles. Unlike etcd, Quorate has users only while
+     * authentication is on, so a call may first turn it on.
      */
     private <Q, A extends Message> void ofAccounts(
             MethodDescriptor<Q, A> method,

@@ -138,8 +138,8 @@ final class EtcdAuth {
     }
 
     /**
-     * Deletes a role. Before an etcd client enables authentication, the role root is not deleted,
-     * but revoked from all users except anonymous.
+     * Deletes a role. The role root is special until an etcd client enables authentication: it is
+     * kept, and only revoked from all users except the anonymous user.
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
@@ -255,7 +255,9 @@ final class EtcdAuth {
     }
 
     /**
-     * @param ofName the error to return if the name is already taken, or unknown
+     * Sends a change to users or roles, and translates its errors to etcd's.
+     *
+     * @param ofName the error to return if the user or role already exists, or does not exist
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

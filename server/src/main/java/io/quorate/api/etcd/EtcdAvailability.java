@@ -97,7 +97,10 @@ final class EtcdAvailability {
         return first.isRemoved().getAsBoolean() || isBehind();
     }
 
-    /** Completes when a call may use keys. Fails if this member is far behind or removed. */
+    /**
+     * Holds back a call that reads or writes keys while this member catches up after its start.
+     * Fails if this member is far behind or was removed from the cluster.
+     */
     CompletableFuture<Void> admit() {
         if (hasCaughtUp && !turnsAway()) return completedFuture(null);
         return settled.thenRun(

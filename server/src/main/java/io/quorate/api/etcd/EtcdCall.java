@@ -68,7 +68,10 @@ final class EtcdCall {
 
     private static final long RETRY_MILLIS = 25;
 
-    /** The timeout of one idempotent attempt, in case the leader is frozen. */
+    /**
+     * The timeout of one attempt of an idempotent request, so that the request is retried if the
+     * leader hangs.
+     */
     private static final long ATTEMPT_MILLIS = 2_000;
 
     /** The timeout of a call with a password, whose hash may queue for seconds on a busy member. */
@@ -121,7 +124,7 @@ final class EtcdCall {
         return node.header();
     }
 
-    /** A response header with the revision of one of Quorate's responses. */
+    /** Builds an etcd response header that has the revision of the given Quorate header. */
     Etcd.ResponseHeader header(ResponseHeader own) {
         return node.header(own.getRevision());
     }
@@ -271,7 +274,10 @@ final class EtcdCall {
             current.get().start(request);
         }
 
-        /** The attempt's timeout. Reads need none: they are not forwarded, and time out locally. */
+        /**
+         * The timeout of one attempt. Empty for reads: this node serves them itself, and they have
+         * their own timeout.
+         */
         private Optional<Long> timeoutMillis() {
             return switch (request) {
                 case GetRequest _, RangeRequest _ -> Optional.empty();
@@ -284,8 +290,8 @@ final class EtcdCall {
         }
 
         /**
-         * Whether the request continues to wait in a lock's queue. As in etcd, such a request is
-         * retried however long the cluster takes to elect a leader.
+         * Whether this is a lock or campaign request that already has a key in the queue. As in
+         * etcd, such a request is retried however long the cluster takes to elect a leader.
          */
         private boolean waitsInItsPlace() {
             return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
@@ -380,7 +386,10 @@ final class EtcdCall {
         return isCurrent;
     }
 
-    /** Repeats a wait until it succeeds, or the call has ended or timed out. */
+    /**
+     * Calls {@code wait} until it yields true. Fails with {@code tooLate} if the call ends or times
+     * out first.
+     */
     private CompletableFuture<Void> await(
             Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate, long startNanos) {
         return wait.get()
@@ -434,7 +443,8 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // This changes nothing, because at revision 0 the default keyspace has no key limit.
+        // Setting "no key limit" only raises the revision: at revision 0 the keyspace has no limit
+        // anyway.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

@@ -101,8 +101,8 @@ final class EtcdErrors implements ServerInterceptor {
                     name.equals("Authenticate")
                             ? EtcdError.WRONG_PASSWORD
                             : unauthenticated(headers));
-        // Only the size can be invalid here: other faults were rejected earlier, with etcd's
-        // errors.
+        // Here INVALID can only mean that the request is too large. Requests that are invalid in
+        // other ways were rejected earlier, with etcd's own errors.
         if (reason == ErrorReason.INVALID && "etcdserverpb.KV".equals(method.getServiceName()))
             return Optional.of(EtcdError.TOO_LARGE);
         return ApiError.of(reason).flatMap(ApiError::etcd);

@@ -100,7 +100,10 @@ final class EtcdKv {
                 .thenApply(_ -> response.setHeader(call.header()).build());
     }
 
-    /** Completes when this member has applied the compaction and, if physical, removed the rows. */
+    /**
+     * Completes when this member has applied the compaction. If the request sets etcd's {@code
+     * physical} flag, also waits until the compacted rows are removed.
+     */
     private static CompletableFuture<Void> compacted(
             EtcdCall call, Etcd.CompactionRequest request) {
         var applied =

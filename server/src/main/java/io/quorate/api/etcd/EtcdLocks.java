@@ -143,7 +143,7 @@ final class EtcdLocks {
                 PLACE_LOST);
     }
 
-    /** Waits for the lock. As in etcd, a disconnect or an error removes the caller's entry. */
+    /** Waits for the lock. As in etcd, a disconnect or an error takes the caller off the queue. */
     private static void await(
             EtcdCall call,
             CompletableFuture<Place> result,

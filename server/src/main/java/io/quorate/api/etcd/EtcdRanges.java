@@ -104,7 +104,8 @@ final class EtcdRanges {
                 lastTurn.thenCompose(_ -> pages.gather())
                         .thenCompose(_ -> counted(call, query, pages))
                         .thenCompose(whole -> whenThereIsRoom(call, whole));
-        // The next large range starts only after this response is sent and charged to the budget.
+        // The next large range read starts only after this response has been sent and counted
+        // against the memory limit.
         lastTurn = response.handleAsync((_, _) -> null, call.node().loop());
         return response;
     }

@@ -128,7 +128,10 @@ final class EtcdTxn {
                 read, ErrorReason.FUTURE_REVISION, () -> failing(EtcdError.FUTURE_REVISION));
     }
 
-    /** Counts a read made before the transaction toward the size limit on a transaction's reads. */
+    /**
+     * Adds a result's size to the transaction's read total, and throws if that exceeds the limit.
+     * For reads that this node makes in advance, such as those at a past revision.
+     */
     private <M extends Message> M count(M found) {
         readBytes += found.getSerializedSize();
         if (readBytes > Limits.ENTRY_BYTES_MAX) throw EtcdError.TOO_LARGE.exception();

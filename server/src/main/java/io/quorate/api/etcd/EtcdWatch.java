@@ -228,8 +228,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Cancels this watch for a permanent error, and otherwise fails the whole stream. Clients treat
-     * a canceled watch as final, but resume a broken stream at another member.
+     * On a permanent error, cancels only this watch. On any other, fails the whole stream. etcd
+     * clients treat a canceled watch as final, but resume a broken stream at another member.
      */
     @Override
     public void ended(Optional<StatusRuntimeException> failure) {

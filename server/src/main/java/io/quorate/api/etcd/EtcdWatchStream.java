@@ -116,7 +116,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
                         .setKey(bounded(request.getKey()))
                         .setRangeEnd(bounded(request.getRangeEnd()))
                         .clearFilters();
-        // Keep the range nonempty: two long keys may differ only in the part cut off.
+        // Cutting off a long start key and a long end key may have made them equal. If so, extend
+        // the end, so that a nonempty range stays nonempty.
         if (request.getKey().size() > Limits.KEY_BYTES_MAX
                 && kept.getKey().equals(kept.getRangeEnd())
                 && !new EtcdKeys(request.getKey(), request.getRangeEnd()).isEmpty())

@@ -8,10 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the memory in which a node's watches buffer the events of incomplete revisions. Over the
- * limit, all watches pause except the one that has been buffering longest. That one continues even
- * if its client reads nothing, and the response budget counts what it sends. Used on the event
- * loop.
+ * Limits the memory that a node's etcd watches use to buffer a revision's events until all of them
+ * have arrived. Over the limit, all watches pause except the one that has been buffering longest.
+ * That watch continues even if its client reads nothing; what it sends counts against the memory
+ * budget for responses. Used on the event loop.
  */
 final class PartialRevisions {
 
@@ -26,7 +26,10 @@ final class PartialRevisions {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether a watch may take more events. If not, it is notified when to ask again. */
+    /**
+     * Whether a watch may take more events. If the memory limit forbids it, the watch is woken
+     * later to ask again.
+     */
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
         if (watch.equals(first())) return true;
@@ -54,7 +57,10 @@ final class PartialRevisions {
         return holders.firstEntry().getKey().nextToSend();
     }
 
-    /** Notifies the watches that may proceed now. */
+    /**
+     * Wakes all paused watches, or if the buffers are over the limit, only the one that has been
+     * buffering longest.
+     */
     void wake() {
         if (bytes > bytesMax) {
             loop.execute(first()::ready);

@@ -53,7 +53,7 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
                 || request.getMaxCreateRevision() < 0;
     }
 
-    /** The read that fetches the keys for the response. */
+    /** Translates the etcd range request into the Quorate read that fetches its keys. */
     TxnRead.Builder read() {
         return count().setContent(
                         request.getKeysOnly()

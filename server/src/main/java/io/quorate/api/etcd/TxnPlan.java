@@ -40,12 +40,18 @@ final class TxnPlan {
     private final IdentityHashMap<Etcd.RequestOp, Etcd.ResponseOp> results =
             new IdentityHashMap<>();
 
-    /** How many more steps hoisting may duplicate. */
+    /**
+     * How many more steps may be duplicated. Moving a nested condition to the front copies the
+     * steps around it into both of its branches.
+     */
     private long copiesLeft = Limits.TXN_TOTAL_MAX;
 
     private long revision;
 
-    /** Plans the transaction. Throws etcd's error if hoisting makes it too large. */
+    /**
+     * Moves nested conditions ahead of the operations that could affect them, as etcd evaluates
+     * conditions first. That duplicates operations; throws etcd's error if too many.
+     */
     TxnPlan(TxnStep.Branch steps) {
         root = steps.map(this::hoist);
     }
@@ -141,7 +147,10 @@ final class TxnPlan {
         };
     }
 
-    /** The reads for one range query. The first gives the keys, and the last the count. */
+    /**
+     * The one or two reads that answer an etcd range query. The first gives the keys, and the last
+     * the total count. Two are needed if a filter or a limit may leave keys out.
+     */
     private static List<TxnRead.Builder> reads(RangeQuery query) {
         if (query.showsNoKeys()) return List.of(query.count());
         boolean maySkipKeys = query.isFiltered() || (query.isLimited() && !query.keys().isOne());

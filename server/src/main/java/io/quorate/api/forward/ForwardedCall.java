@@ -221,8 +221,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /**
      * The error for a forwarded call that the leader has not answered. Empty for a stream that
-     * reached the leader: an error with details would tell the client that its unanswered
-     * operations were not done, which is unknown.
+     * reached the leader, because the outcome of its pending operations is unknown. The client
+     * would take an error from this method to mean that they had no effect.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

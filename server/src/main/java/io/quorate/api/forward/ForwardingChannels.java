@@ -54,7 +54,7 @@ public final class ForwardingChannels {
     private final Map<NodeId, CachedChannel> open = new TreeMap<>();
 
     /**
-     * @param buffers for responses on their way to clients
+     * @param buffers allocates the buffers for the leader's responses, which are relayed to clients
      */
     public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers, TlsDialler tls) {
         this.tls = tls;

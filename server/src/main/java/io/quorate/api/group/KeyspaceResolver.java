@@ -106,7 +106,10 @@ public record KeyspaceResolver(
         resolve(ofWrite(write), write.getKeyspace(), call, then);
     }
 
-    /** Resolves a keyspace by name, in the same way as the keyspace of a write. */
+    /**
+     * Looks up a keyspace's id by name, and passes it to {@code then}. If this node does not know
+     * the name, it first catches up with a linearizable read.
+     */
     public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
         resolve(find(name), name, call, then);
     }
@@ -215,9 +218,9 @@ public record KeyspaceResolver(
         }
 
         /**
-         * Redirects the client if the keyspace lives in another group. The read may have failed
-         * here only because it asked for a revision of that other group, which this group has not
-         * reached.
+         * Reports the failure, or redirects the client if the keyspace lives in another group. In
+         * that case the read may have failed only because it asked this group for a revision of the
+         * other one.
          */
         @Override
         public void failed(Failure why) {
@@ -243,7 +246,8 @@ public record KeyspaceResolver(
 
     /**
      * Looks up a keyspace with a linearizable read. If that read fails, the client is redirected to
-     * the keyspace's last known group, so that other groups stay available while group 1 is not.
+     * the keyspace's last known group. So other groups stay reachable while group 1, which lists
+     * all keyspaces, is down.
      */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
         Runnable refuse = () -> caller.refused(notHere(name));

@@ -113,7 +113,10 @@ public record ViewReads(
         names.readIn(ReadLevel.LINEARIZABLE, keyspace, guard.keys(keyspace), caller, ifAdmitted);
     }
 
-    /** Queries a view in the thread pool, closes the view, and calls {@code then} in the pool. */
+    /**
+     * Runs a query on a view of the state and closes the view, then calls {@code then}. All of this
+     * happens in the thread pool.
+     */
     public <T> void onPool(
             KeyValueView view,
             FailureCallback caller,

@@ -58,7 +58,10 @@ public record WriteSubmitter(
                 isWanted);
     }
 
-    /** Posts a command for the call that is being handled. Throws a gRPC error if it is invalid. */
+    /**
+     * Submits a command to the replica on behalf of the current gRPC call. Throws a gRPC error if
+     * the command is invalid.
+     */
     public <T> void serve(
             Command command,
             StreamObserver<T> responses,

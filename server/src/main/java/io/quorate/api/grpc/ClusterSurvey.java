@@ -74,7 +74,10 @@ final class ClusterSurvey {
         return where(id, this::isCaughtUp).contains(node);
     }
 
-    /** A group's availability; empty if no node of this release has reported its voters. */
+    /**
+     * A group's availability; empty if no node has reported its voters. Reports from nodes that run
+     * older releases are ignored.
+     */
     Optional<GroupAvailability> of(GroupId id) {
         SortedSet<NodeId> up = up();
         SortedSet<NodeId> caughtUp = where(id, group -> participates(group) && isCaughtUp(group));

@@ -61,8 +61,8 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Takes a survey and passes it to {@code then}, unless the call was canceled. Throws a gRPC
-     * error if too many surveys are in progress.
+     * Polls this node and its peers, and passes the resulting survey to {@code then}, unless the
+     * call was canceled. Throws a gRPC error if too many surveys are in progress.
      *
      * @param then may throw a gRPC error, which fails the call
      */

@@ -42,7 +42,7 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
         Responses.send(responses, list(Permit.ofCall()));
     }
 
-    /** The groups and rings that the caller may see. */
+    /** Lists the consensus groups and quorum keyspaces that the caller may see. */
     ListGroupsResponse list(Permit permit) {
         List<ServedGroup> groups = localGroups.groups();
         ServedGroup first = groups.getFirst();

@@ -105,7 +105,7 @@ public final class GrpcServers {
      */
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
-    /** How often calls that wait for the response budget are checked. */
+    /** How often to check whether calls that wait for response memory can continue. */
     private static final long BUDGET_RETRY_MILLIS = 2;
 
     /** Both versions of gRPC reflection, because many tools still ask only for v1alpha. */
@@ -409,7 +409,10 @@ public final class GrpcServers {
                                 System::nanoTime));
     }
 
-    /** The account of root, once group 1 is served. Any thread may call this. */
+    /**
+     * The root user's account. Throws until this node has started group 1, which stores the
+     * accounts. Any thread may call this.
+     */
     public RootAccount root() {
         return root.orElseThrow();
     }

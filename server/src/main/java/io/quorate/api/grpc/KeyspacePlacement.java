@@ -60,8 +60,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * The members on which to place a new group or ring. Throws a gRPC error if none can be placed
-     * now.
+     * The members on which to place a new consensus group or quorum keyspace. Throws a gRPC error
+     * if that is not possible now, as during a membership change.
      */
     Members placementMembers() {
         requireVersion("this", ClusterVersion.WITH_GROUPS);
@@ -109,7 +109,10 @@ final class KeyspacePlacement {
             throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");
     }
 
-    /** The ring of a quorum keyspace. Empty for other keyspaces, and outside group 1. */
+    /**
+     * The replica set of a quorum keyspace; empty for other keyspaces. Always empty unless this is
+     * group 1, which alone stores the keyspace directory.
+     */
     Optional<Ring> ringOf(int keyspace) {
         return group.state().directory().locations().stream()
                 .filter(home -> home.keyspace().id() == keyspace)
@@ -133,8 +136,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * The quorum keyspace with this name. Empty outside group 1, since only group 1 alters and
-     * deletes quorum keyspaces.
+     * The quorum keyspace with this name. Always empty if this object serves a group other than
+     * group 1, because only group 1 alters and deletes quorum keyspaces.
      */
     Optional<Keyspace> quorumKeyspace(String name) {
         return localGroups
@@ -165,7 +168,10 @@ final class KeyspacePlacement {
                 .orElse(group.id());
     }
 
-    /** All keyspaces listed in group 1, each as described by the local replica of its group. */
+    /**
+     * All keyspaces of the cluster. Group 1 lists their names, and the details of each come from
+     * this node's replica of the group that stores it.
+     */
     List<Keyspace> keyspaces() {
         Map<GroupId, ServedGroup> held =
                 localGroups.groups().stream()
@@ -192,7 +198,10 @@ final class KeyspacePlacement {
                 call::onError);
     }
 
-    /** Called when this node stops serving the group. Sends the delayed deletion responses. */
+    /**
+     * Called when this node stops serving the group. Sends the responses to keyspace deletions,
+     * which were held back until the keyspace's name could be reused.
+     */
     void ended() {
         end.complete(null);
     }

@@ -50,7 +50,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** A snapshot is released if no client has read it for this long. */
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** The limit on one read, which is less than the largest message that a client accepts. */
+    /**
+     * The most bytes that one read of a snapshot returns. They fit into the largest message that a
+     * client accepts.
+     */
     private static final int READ_BYTES_MAX = 1 << 20;
 
     /**
@@ -261,7 +264,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         serve();
     }
 
-    /** Does the waiting reads in their order, as far as the rate allows. */
+    /**
+     * Starts the queued reads of snapshot chunks in order, as far as the byte rate limit allows.
+     */
     private void serve() {
         rate.refill(clock.getAsLong());
         while (!waiting.isEmpty() && !rate.isExhausted()) {

@@ -17,7 +17,7 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 
-/** The parts of one consensus group that its services use. Read only on the event loop. */
+/** The parts of one consensus group that its services use. Access them only on the event loop. */
 public record ServedGroup(
         GroupId id,
         EngineKind engine,

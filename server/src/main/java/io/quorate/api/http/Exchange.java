@@ -101,8 +101,10 @@ final class Exchange {
     }
 
     /**
-     * @param body stays charged to the request memory budget until the call is charged for its
-     *     parsed messages
+     * Translates an HTTP request into a call, and starts it.
+     *
+     * @param body counts against the memory budget for requests until the messages parsed from it
+     *     are counted instead
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, LocalClient client, Attributes connection) {
@@ -135,7 +137,7 @@ final class Exchange {
         bodyBytes = 0;
     }
 
-    /** Ends an open call, and tells its client so. */
+    /** Ends the open call, if any, and sends its client a timeout error. */
     void timeOut() {
         openCall.flatMap(open -> open.call).ifPresent(LocalCall::timeOut);
     }
@@ -158,7 +160,7 @@ final class Exchange {
         private Optional<LocalCall<?, A>> call = Optional.empty();
         private Optional<Status> end = Optional.empty();
 
-        /** Whether the first queued response has been given to the responder. */
+        /** Whether writing of the first response in {@code unwritten} has begun. */
         private boolean isFirstTaken;
 
         OpenCall(HttpApi.Responder<A> responder) {

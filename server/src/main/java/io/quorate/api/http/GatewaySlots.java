@@ -8,7 +8,10 @@ import io.netty.channel.Channel;
  */
 final class GatewaySlots {
 
-    /** The heap per slot: that of the costliest connection, HTTP/2 that also carries gRPC. */
+    /**
+     * The heap bytes counted for each slot. It is what the costliest kind of connection needs: an
+     * HTTP/2 connection that also carries gRPC calls.
+     */
     private static final int SLOT_BYTES = 24 << 10;
 
     /** The slots may use the heap size divided by this. */

@@ -34,8 +34,10 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
     private Optional<ChannelFuture> trailers = Optional.empty();
 
     /**
-     * @param client the stream of the client
-     * @param server the tunnel, in which this call has a stream
+     * Creates the relay for one call.
+     *
+     * @param client the client's HTTP/2 stream
+     * @param server the in-memory connection to the gRPC server, on which this call has a stream
      */
     GrpcRelay(Channel client, Channel server, Http2FrameStream stream) {
         this.client = client;
@@ -75,7 +77,10 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns flow-control credit in a later task, because the tunnel may be mid-read. */
+    /**
+     * Sends the server an HTTP/2 window update for these bytes. It does so in a later task, because
+     * the tunnel to the gRPC server may be in the middle of a read.
+     */
     private void acknowledge(int bytes) {
         client.eventLoop()
                 .execute(

@@ -25,7 +25,9 @@ import java.util.Map;
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
-    /** The event for the pipeline when gRPC wants to close the connection. */
+    /**
+     * The Netty pipeline event that is fired when the gRPC server wants to close the connection.
+     */
     record Closing() {}
 
     private final EmbeddedChannel client = new EmbeddedChannel();
@@ -79,7 +81,10 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         promise.trySuccess();
     }
 
-    /** Delivers the server's bytes in a later task, because the server is mid-write. */
+    /**
+     * Delivers the gRPC server's bytes in a later event loop task, because the server is still
+     * inside its write call.
+     */
     @Override
     public void flush(ChannelHandlerContext context) {
         if (!fromServer.isEmpty()) context.executor().execute(this::deliver);

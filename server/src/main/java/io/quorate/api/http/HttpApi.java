@@ -36,7 +36,10 @@ interface HttpApi {
             return false;
         }
 
-        /** Whether the last response is only partly written, and must be passed in again. */
+        /**
+         * Whether {@code respond} wrote only part of the last response, and must be called with it
+         * again.
+         */
         default boolean hasMoreParts() {
             return false;
         }
@@ -66,6 +69,8 @@ interface HttpApi {
      */
     Call<?, ?> translate(HttpRequest request, ByteString body);
 
-    /** Writes the response to a request that has not become a call. */
+    /**
+     * Writes the error response to an HTTP request that was refused before any service was called.
+     */
     void refuse(HttpRefusal why, ResponseWriter out) throws IOException;
 }

@@ -86,8 +86,9 @@ public final class HttpGateway {
     private final ChannelGroup connections;
 
     /**
-     * @param pool translates large messages; must not be the loop
-     * @param isCatchingUp whether etcd's API turns clients away; any thread asks
+     * @param pool translates large messages; must not be the event loop
+     * @param isCatchingUp whether this node is still catching up, so that the etcd API refuses
+     *     clients; may be called on any thread
      */
     public HttpGateway(
             LocalClient client,
@@ -106,7 +107,7 @@ public final class HttpGateway {
         this.connections = new DefaultChannelGroup(client.loop());
     }
 
-    /** The handler for a new connection. It must be added last, before the gRPC server's own. */
+    /** The handler for a new connection. Add it last: only gRPC's own handler may follow it. */
     public ChannelHandler newHandler() {
         return new ProtocolSwitch();
     }
@@ -116,7 +117,10 @@ public final class HttpGateway {
         connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopping()));
     }
 
-    /** Waits for connections to close, and then ends their open calls. Not on the loop. */
+    /**
+     * Waits up to {@code waitMillis} for connections to close, and then ends the calls that are
+     * still open. Blocks, so do not call it on the event loop.
+     */
     public void stopNow(long waitMillis) {
         var _ = connections.newCloseFuture().awaitUninterruptibly(waitMillis);
         connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopped()));
@@ -209,7 +213,10 @@ public final class HttpGateway {
             tunnel.connect();
         }
 
-        /** A failed handshake or a reset ends up here. TLS reports its own failures. */
+        /**
+         * Closes the connection after a failed handshake or a connection reset. Reports nothing,
+         * because the TLS code reports its own failures.
+         */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             close(context);

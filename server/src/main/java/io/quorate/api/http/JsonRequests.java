@@ -37,7 +37,10 @@ final class JsonRequests {
 
     private JsonRequests() {}
 
-    /** One message for each JSON object of the body, or an empty one if there is none. */
+    /**
+     * Parses each JSON object of the body into a message. A body without objects gives one empty
+     * message.
+     */
     static List<Message> read(ByteString body, Message empty) {
         try (JsonParser json = PARSERS.createParser(body.newInput())) {
             List<Message> all = new ArrayList<>();

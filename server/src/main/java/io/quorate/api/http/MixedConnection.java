@@ -68,7 +68,7 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
         this.slots = slots;
     }
 
-    /** The Netty handlers between the socket and the tunnel, in order. */
+    /** The Netty handlers between the socket and the {@code GrpcTunnel}, in order. */
     List<ChannelHandler> handlers() {
         var streams =
                 new ChannelInitializer<>() {

@@ -45,7 +45,10 @@ final class RangeWriter {
         out.text(",\"count\":\"" + range.getCount() + "\"}");
     }
 
-    /** A response with the keys of its ranges decoded, also of those inside a transaction. */
+    /**
+     * Parses a response again, to decode range results whose keys are still serialized as unknown
+     * protobuf fields. This includes ranges inside a transaction.
+     */
     static Message decoded(Message response) throws IOException {
         return response.getParserForType().parseFrom(response.toByteString());
     }

@@ -22,7 +22,10 @@ final class Uploads {
         return budget.acquire(more) && bytes <= budget.bytesMax() / 2;
     }
 
-    /** Stops counting a body that has fully arrived. The request budget still counts it. */
+    /**
+     * Stops counting a body as an upload, because it has fully arrived. Its bytes stay charged to
+     * the memory budget for requests.
+     */
     void complete(long ofBody) {
         bytes -= ofBody;
     }

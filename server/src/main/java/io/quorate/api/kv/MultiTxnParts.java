@@ -86,7 +86,7 @@ final class MultiTxnParts {
         return new TxnPart(group, all);
     }
 
-    /** Whether an outcome has the shape that this request would produce. */
+    /** Whether an outcome could be this request's, judging by its kind, groups and results. */
     boolean matches(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unmet unmet -> failed(unmet).isPresent();
@@ -119,7 +119,10 @@ final class MultiTxnParts {
         return Optional.empty();
     }
 
-    /** The response for an outcome that {@link #matches}. */
+    /**
+     * Builds the response from an outcome. The outcome must fit this request, as {@link #matches}
+     * checks.
+     */
     MultiTxnResponse response(
             Outcome outcome,
             ReplicaPosition position,

@@ -51,7 +51,11 @@ public record MultiTxns(
         return part.getKeyspace().isEmpty() ? Keyspaces.DEFAULT_NAME : part.getKeyspace();
     }
 
-    /** Runs a transaction. Before refusing it based on group 1's state, catches up with group 1. */
+    /**
+     * Runs a transaction. This node's list of keyspaces and cluster version come from group 1 and
+     * may be stale. So before refusing because of them, it catches up with group 1 and checks
+     * again.
+     */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         check(request);
         if (whyNotHere(request).isEmpty()) {
@@ -119,8 +123,9 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group, even
-     * while it briefly reappears in group 1's state, as group 1 replays its log after a restart.
+     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group. That
+     * holds even after a restart, when the log replay of group 1, which lists all keyspaces,
+     * briefly brings the keyspace back.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
@@ -152,7 +157,8 @@ public record MultiTxns(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
                         (outcome, position) -> parts.response(outcome, position, headers, session));
-        // The driver of two-phase commit holds back the response until the transaction is complete.
+        // The two-phase commit driver delays this write's response until the whole transaction
+        // ends.
         ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
         group.mailbox().post(txns.begin(group.failures().group(), input));
     }

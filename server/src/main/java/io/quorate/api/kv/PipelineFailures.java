@@ -14,8 +14,8 @@ import io.quorate.v1.PipelineRequest;
 import java.util.Optional;
 
 /**
- * The errors of pipelines, for groups and rings: which batches are invalid, and how the failure of
- * one operation reaches the client.
+ * The errors of pipelines, for both consensus groups and quorum keyspaces: which batches are
+ * invalid, and how the failure of one operation reaches the client.
  */
 public final class PipelineFailures {
 
@@ -83,8 +83,8 @@ public final class PipelineFailures {
     }
 
     /**
-     * The status that ends a stream after this failure. It marks the unanswered operations as not
-     * done.
+     * The error that ends a stream: {@code last}, with its outcome set to "not done". That outcome
+     * applies to the operations that got no response.
      */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
         return GrpcErrors.withDetail(

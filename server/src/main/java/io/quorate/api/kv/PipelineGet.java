@@ -31,10 +31,10 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     /**
-     * Whether the get can delay reading its key until there is memory for the response. A read at a
-     * past revision cannot, because it runs in a thread pool that does not know the remaining
-     * budget. Nor can a bounded-staleness read, because its staleness is measured when the replica
-     * serves it.
+     * Whether this get can wait to read its key until there is memory for the response. A read at a
+     * past revision cannot, because it runs in a thread pool that does not know how much memory is
+     * left. Nor can a bounded-staleness read, because its staleness is measured when the replica
+     * admits it, and would grow during the wait.
      */
     boolean mayBeHeld() {
         return request.level() instanceof ReadLevel.Current
@@ -46,7 +46,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         return !mayBeHeld();
     }
 
-    /** Whether the replica's state has satisfied this get's consistency level. */
+    /** Whether the replica has become fresh enough for this get's consistency level. */
     boolean isServed() {
         return isServed;
     }
@@ -66,7 +66,10 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         request.readPast(stream.group.reads(), caller, got -> loop.execute(() -> complete(got)));
     }
 
-    /** Reads now, after waiting for memory. The consistency level was already satisfied. */
+    /**
+     * Performs a read that had to wait for memory. It has already waited for its consistency level,
+     * so a local read is enough.
+     */
     void resume() {
         stream.group.mailbox().post(ReadLevel.EVENTUAL.read(this));
     }
@@ -94,7 +97,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
             begin();
             return;
         }
-        // The name was resolved in an earlier state, so a missing keyspace was deleted since.
+        // The keyspace existed when this read was accepted. If it is missing now, it was deleted.
         Optional<Integer> keyspace = stream.group.names().find(request.keyspace());
         if (keyspace.isPresent()) read(state, position, keyspace.get());
         else refused(KeyspaceErrors.notFound(request.keyspace()));

@@ -51,7 +51,7 @@ public final class PipelineResponder {
         bytes = 0;
     }
 
-    /** Sends the remaining results, and reports all counted operations. */
+    /** Sends the remaining results, and reports the numbers of reads and writes to the listener. */
     public void finish(CallListener calls) {
         if (response.getResultsCount() > 0) flush();
         long now = System.nanoTime();

@@ -25,7 +25,7 @@ abstract sealed class PipelineStep
 
     final long arrivedNanos = System.nanoTime();
 
-    /** This step's index among the steps that its stream has begun. */
+    /** This operation's position in the order in which its stream began the operations. */
     long index;
 
     private PipelineResult result = PipelineResult.getDefaultInstance();

@@ -34,8 +34,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
-     * The reduced limit on pending bytes that applies once half the request budget is used. It
-     * slows pipelines down before other calls start to fail.
+     * The reduced limit on a pipeline's pending bytes, which applies once half of the node's memory
+     * budget for requests is used. It slows pipelines down before other calls start to fail.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
@@ -61,7 +61,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
-    /** The operations of the last batch that a later task still has to validate. */
+    /**
+     * The operations of the last received batch that are not validated yet. A later task on the
+     * event loop validates them.
+     */
     private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
 
     /** The operations that have not begun, in the order sent. */
@@ -160,7 +163,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         flushLater();
     }
 
-    /** Begins the operations that may begin, and continues to read if there is capacity. */
+    /**
+     * Starts the waiting operations that are ready, and reads the client's next batch if there is
+     * capacity.
+     */
     private void proceed() {
         if (isClosed) return;
         resume();
@@ -180,7 +186,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return false;
     }
 
-    /** Replaces the waiting keyspace lookup with the real step, or with a refusal. */
+    /**
+     * Called when the next operation's keyspace has been looked up. Replaces the lookup at the head
+     * of the queue with the operation itself, or with its refusal.
+     */
     void resolved(PipelineStep next) {
         if (isClosed || end.isPresent()) return;
         addPendingBytes(next.requestBytes - waiting.remove().requestBytes);

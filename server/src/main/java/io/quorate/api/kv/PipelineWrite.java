@@ -88,9 +88,10 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Later operations may already be done, so the
-     * error tells the client not to retry. The exception is a gap in the sequence numbers of a
-     * client whose exactly-once writes must apply in order: that ends the stream.
+     * Reports a write that the state machine rejected. The error tells the client not to retry,
+     * because later operations of the pipeline may already be done. One rejection ends the stream
+     * instead: a skipped sequence number, from a client whose exactly-once writes must apply in
+     * order.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -56,8 +56,8 @@ public final class Pipelines {
     }
 
     /**
-     * Ends each stream after its responses, so that its client knows that the unanswered operations
-     * were not done.
+     * Ends each stream once its pending responses are sent. The client then knows that any
+     * operation without a response was not done.
      */
     public void stop() {
         StatusRuntimeException why = group.failures().of(new Failure.ShuttingDown());

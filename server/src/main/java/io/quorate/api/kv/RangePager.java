@@ -64,13 +64,16 @@ final class RangePager {
     /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
     private final AtomicInteger scheduled = new AtomicInteger();
 
-    /** Fires if the client stalls. Cancel it when unneeded: it keeps the call on the heap. */
+    /** Fires if the client stalls. Cancel it early: a pending timer keeps the call in memory. */
     private CompletableFuture<Void> idleTimer = CompletableFuture.completedFuture(null);
 
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
-    /** Where a new cursor starts: the first unsent key, or the range's start if it is sorted. */
+    /**
+     * Where a new cursor starts: at the first unsent key, or at the range's start if the request
+     * asks for sorting.
+     */
     private Bytes next;
 
     private long left;
@@ -104,7 +107,7 @@ final class RangePager {
         reads.begin(level, request.getContext().getKeyspace(), guard, pager.caller, pager::use);
     }
 
-    /** Sends pages from a view, beginning where the last page ended. */
+    /** Sends the next pages from this snapshot of the store, starting where the last page ended. */
     private void use(ResponseHeader header, KeyValueView view, int keyspace) {
         var from = new Source(header, view, keyspace);
         if (isSorted() && reads.ofNode().sorts().incrementAndGet() > SORTS_MAX) {
@@ -215,7 +218,9 @@ final class RangePager {
         cursor = Optional.empty();
     }
 
-    /** Whether there is memory for another response. If not, this call continues when there is. */
+    /**
+     * Whether there is memory for another response. If not, sending resumes once memory is free.
+     */
     private boolean hasCapacity() {
         if (reads.responseBudget().hasCapacity()) return true;
         reads.responseBudget().whenAvailable(this::schedule);
@@ -287,7 +292,10 @@ final class RangePager {
             reads.close(view);
         }
 
-        /** Requests another view at the same revision. Does nothing the second time. */
+        /**
+         * Requests a view at the same revision to replace this closed one. Repeated calls do
+         * nothing.
+         */
         void reopen() {
             if (isReopening) return;
             isReopening = true;

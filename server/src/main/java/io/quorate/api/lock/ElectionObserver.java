@@ -23,7 +23,10 @@ import java.util.function.BiConsumer;
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 
-    /** The watch's progress interval. It is long, because an observer needs no progress reports. */
+    /**
+     * How often the watch reports progress. This is rare, because an observer needs no such
+     * reports.
+     */
     private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private LockQueue queue;

@@ -23,8 +23,8 @@ final class EnqueuedCall {
     private EnqueuedCall() {}
 
     /**
-     * Wraps a call in an observer for failures. It ends the call with the failure, and adds to the
-     * message that the client is still in the lock's queue.
+     * Returns an observer that ends the call when it receives a failure. Unless the client's entry
+     * in the lock's queue is gone, it adds to the error message that the client is still queued.
      */
     static StreamObserver<?> of(StreamObserver<?> call) {
         return Observers.ofFailure(

@@ -98,16 +98,17 @@ final class LockCommands {
         long lease = LockQueue.lease(place.key()).orElse(0);
         if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // Check that the key is attached to its lease: an ordinary key may be named like a queue
-        // entry, and the right to lock must not allow changing it.
+        // Check that the key is attached to the lease in its name. An ordinary key may be named
+        // like a queue entry, and the lock permission must not let a user change such a key.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
     }
 
     /**
-     * If a proclaim (a change of the election leader's value) found an ordinary key instead of a
-     * queue entry, rejects it as a stale fencing token, as if the entry were gone.
+     * Checks the outcome of a proclaim, which changes an election leader's value. If the leader's
+     * key turned out to be an ordinary key, not an election entry, the proclaim is rejected with a
+     * stale fencing token, as if the key were gone.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

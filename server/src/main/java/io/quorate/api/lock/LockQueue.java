@@ -44,13 +44,17 @@ record LockQueue(int keyspace, Bytes name) {
         /** The entry is first in the queue, so its client holds the lock. */
         record First() implements Rank {}
 
-        /** The entry waits directly behind the one with this key. */
+        /**
+         * The entry waits in the lock's queue; {@code key} is the key of the entry just ahead of
+         * it.
+         */
         record Behind(Bytes key) implements Rank {}
     }
 
     /**
-     * The queue of the named lock, in the default keyspace. {@link #in} moves it once the request's
-     * keyspace is resolved. Throws a gRPC error if the name is invalid.
+     * The queue of the named lock, in the default keyspace. Once the request's keyspace is known,
+     * call {@link #in} to get the queue in that keyspace. Throws a gRPC error if the name is
+     * invalid.
      */
     static LockQueue of(ByteString name) {
         if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
@@ -73,7 +77,7 @@ record LockQueue(int keyspace, Bytes name) {
         return KeySpan.ofRange(keyspace, start(), end());
     }
 
-    /** The queue's key range in the given keyspace, for authorizing a read. */
+    /** The key range of this lock's queue in the given keyspace. Used to check read permission. */
     Keys keysIn(int other) {
         return new Keys.Range(other, start(), end());
     }
@@ -94,7 +98,9 @@ record LockQueue(int keyspace, Bytes name) {
         return Bytes.wrap(key);
     }
 
-    /** The lease that an entry's key names; empty if the key cannot be an entry of any queue. */
+    /**
+     * Parses the lease id from the key of a lock queue entry; empty if the key has another form.
+     */
     static OptionalLong lease(Bytes key) {
         int slash = key.size() - 1;
         while (slash >= 0 && key.at(slash) != SLASH) slash--;
@@ -119,7 +125,10 @@ record LockQueue(int keyspace, Bytes name) {
                 && live.key().equals(key(lease.getAsLong()));
     }
 
-    /** Whether this version of an entry's key is still attached to the lease that it names. */
+    /**
+     * Whether this version of a key is still a queue entry: attached to the lease whose id is in
+     * the key's name.
+     */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }

@@ -28,10 +28,10 @@ final class PageWindow {
     private boolean isAdmitting;
 
     /**
-     * Queues a page read until the window has room.
+     * Queues a page read until its estimated size fits the limit on bytes in flight.
      *
      * @param lastPageBytes the size of the same range's previous page; 0 for its first
-     * @param read gets a callback, which it must run once when it ends
+     * @param read starts the read. It is passed a callback to run once, when the read ends
      */
     void submit(long lastPageBytes, Consumer<Runnable> read) {
         waiting.add(new Waiting(lastPageBytes, read));

@@ -31,11 +31,17 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Describes and repairs a quorum keyspace. Both work even while group 1 has no majority. */
+/**
+ * Describes and repairs a quorum keyspace. Both work even while the metadata group (group 1) has no
+ * majority.
+ */
 public record RingKeyspaceService(ServedRing ring, RingResponses replies)
         implements BindableService {
 
-    /** The wire form of a ring's keyspace, with the usage of this node's replica. */
+    /**
+     * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
+     * replica.
+     */
     public static Keyspace toWire(ServedRing held) {
         return toWire(held, held.keyspace().with(held.limits().get()), Optional.empty());
     }

@@ -121,7 +121,10 @@ public final class RingKvService implements BindableService {
                                 .build());
     }
 
-    /** The response to a delete that only asked for the causal context, to delete with it later. */
+    /**
+     * Answers the first step of a two-step delete, which only fetches the key's causal context. The
+     * client then sends the real delete with that context.
+     */
     private DeleteResponse toContext(RingReply.Found found) {
         int deleted = found.items().getFirst().values().isEmpty() ? 0 : 1;
         return DeleteResponse.newBuilder()

@@ -76,7 +76,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
-    /** Ends the stream, unless its batch has begun or it has ended. */
+    /** Fails the stream with this error, unless its batch has started or it was already refused. */
     private void refuse(StatusRuntimeException why) {
         if (!isBegun) call.onError(why);
         isBegun = true;
@@ -142,7 +142,9 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
             this.kind = kind;
         }
 
-        /** An observer that takes the place of a call, and stores the response in this result. */
+        /**
+         * Returns an observer for one operation, which stores its response or error in this result.
+         */
         <A> StreamObserver<A> of(
                 BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> set) {
             return Observers.of(

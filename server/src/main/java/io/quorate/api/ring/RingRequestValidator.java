@@ -133,8 +133,8 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
         RingSession session =
                 token.map(its -> RingSessionCodec.session(its.inRing(), guarantees))
                         .orElse(RingSession.NONE);
-        // The session has used a group that this node does not know yet. The keyspace's name may
-        // now belong to that group instead of this ring.
+        // The session has used a group that is too new for this node to know. This quorum keyspace
+        // may have been deleted, and recreated under the same name in that group.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
             throw ApiError.BEHIND.notDone(
                     "the session has used a keyspace that this member does not know yet");
@@ -147,8 +147,8 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
     }
 
     /**
-     * The ring's timeout: by default 3/4 of the call's remaining time, so that the client gets a
-     * specific error rather than a missed deadline.
+     * The timeout of a quorum operation: by default 3/4 of the call's remaining time, so that the
+     * client gets a specific error rather than a missed deadline.
      */
     private static long timeoutNanos(QuorumOptions options) {
         Deadline deadline = Context.current().getDeadline();

@@ -32,8 +32,8 @@ public final class RingRequests {
     /**
      * Builds the ring (replicas and quorum settings) of a new quorum keyspace.
      *
-     * @param requireNewVersion gets the name of a feature, and throws unless the cluster version is
-     *     at least 7
+     * @param requireNewVersion called with the name of each requested feature that needs cluster
+     *     version 7; throws if the cluster is older
      */
     public static Route newRoute(
             CreateKeyspaceRequest request,

@@ -101,8 +101,8 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
 
     /**
      * The response header for the first step of a two-step delete, which only reads the key's
-     * causal context. The header lists no write, which tells the client that it still has to send
-     * the delete with that context.
+     * causal context. The header reports no write, so the client knows that it must still send the
+     * delete, with that context.
      */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =

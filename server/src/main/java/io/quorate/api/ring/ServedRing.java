@@ -37,8 +37,9 @@ public record ServedRing(
         Supplier<KeyspaceLimits> limits) {
 
     /**
-     * Throws a gRPC error if this node may not serve the keyspace's keys. A removed node gets no
-     * more log entries, so it would not learn that the keyspace was deleted.
+     * Throws a gRPC error if this node was removed from the cluster, or the name is not this
+     * keyspace's. A removed node must not serve keys, because it would not learn if the keyspace
+     * were deleted.
      */
     void checkServes(String name) {
         if (isRemoved.getAsBoolean()) throw KeyspaceErrors.nodeRemoved();
@@ -57,7 +58,10 @@ public record ServedRing(
                 "this member is not a serving replica of keyspace '" + keyspace.name() + "'");
     }
 
-    /** The cluster's current epoch, which may change during a ring's life. */
+    /**
+     * The cluster's current epoch. It rises at each restore or disaster failover, so it may change
+     * while this ring exists.
+     */
     public long epoch() {
         return epochs.getAsLong();
     }

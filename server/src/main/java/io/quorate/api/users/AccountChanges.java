@@ -57,7 +57,8 @@ public record AccountChanges(
     private static final long POLL_MILLIS = 10;
 
     /**
-     * Makes an account change that this member itself needs, at group 1's leader.
+     * Runs a change to users or roles on the leader of group 1, which stores them. For changes that
+     * this member starts itself, not a client.
      *
      * @param remotely sends the change to the leader, if that is another member
      * @param locally runs otherwise
@@ -80,8 +81,10 @@ public record AccountChanges(
     }
 
     /**
+     * Proposes a change of accounts, and responds to the call.
+     *
      * @param response the response to send; this method adds the header, and the keyspaces whose
-     *     groups have not copied the change yet
+     *     groups do not have the change in their copy of the accounts yet
      */
     void submit(
             Permit permit,

@@ -53,7 +53,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private final Supplier<ResponseHeader> header;
 
     /**
-     * @param header supplies the response header of an eventual read of group 1
+     * @param header supplies a response header from this node's replica of group 1, which may be
+     *     stale
      */
     public AuthService(
             AccountChanges changes, Precondition canEnable, Supplier<ResponseHeader> header) {

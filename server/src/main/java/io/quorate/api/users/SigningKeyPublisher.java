@@ -17,15 +17,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores the public key that verifies this process's tokens in the log of group 1. Until the key is
- * there, only this member accepts those tokens. Runs on the event loop.
+ * Publishes, through the log of group 1, the public key that verifies the sign-in tokens that this
+ * process issues. Until then, only this member accepts those tokens. Runs on the event loop.
  */
 final class SigningKeyPublisher {
 
     /** How long a sign-in waits until other members can verify its token. */
     private static final long PUBLISH_SECONDS_MAX = 2;
 
-    /** How often the member tries again while the log lacks the key. */
+    /**
+     * How often this member retries publishing its token-signing public key in the Raft or Paxos
+     * log.
+     */
     private static final long RETRY_SECONDS = 1;
 
     private final AccountChanges changes;
@@ -41,9 +44,9 @@ final class SigningKeyPublisher {
     }
 
     /**
-     * Publishes the key, if the log lacks it.
+     * Publishes this node's public key for verifying its tokens, unless the log already has it.
      *
-     * @param then runs when that is done, has failed, or has timed out
+     * @param then runs when publishing has succeeded, failed or timed out
      */
     void publish(Runnable then) {
         Accounts accounts = changes.access().rights().first();

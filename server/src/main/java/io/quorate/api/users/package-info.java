@@ -1,5 +1,6 @@
 /**
- * The services that sign users in, and administer users and roles. It must not know other services.
+ * The services that sign users in, and administer users and roles. This package must not depend on
+ * other services.
  *
  * <p>Start reading at {@link io.quorate.api.users.AuthService}.
  */

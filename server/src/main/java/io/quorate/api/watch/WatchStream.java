@@ -67,8 +67,8 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * Opens the watch at the requested revision. If the request names none, the watch begins after
-     * the revision that a read at this consistency level sees.
+     * Opens the watch at the requested revision. If the request names none, reads the current
+     * revision at the consistency level {@code now}, and starts the watch after it.
      */
     void begin(ReadLevel now) {
         String keyspace = request.getContext().getKeyspace();
@@ -102,9 +102,9 @@ final class WatchStream implements WatchSink {
         if (!guard.admits(state, keyspace, group.names().failureCallback(call))) return;
         keyspaceId = keyspace;
         epoch = position.epoch();
-        // A keyspace's creation revision lets a client detect that it was deleted and created
-        // again. Only group 1 needs that, because any other group is deleted together with its
-        // keyspace.
+        // The creation revision lets a client detect that its keyspace was deleted and recreated.
+        // Only keyspaces in group 1 need it. Any other group is deleted with its keyspace, so a
+        // recreated keyspace gets a new group number.
         if (group.failures().group().isFirst()) {
             Optional<Keyspace> named = state.keyspaces().named(request.getContext().getKeyspace());
             keyspaceCreated = named.map(Keyspace::createdRevision).orElse(0L);

@@ -30,7 +30,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Identifies the caller for the audit log. Called on the event loop. */
     public interface Origin {
 
-        /** Sees each request, because a sign-in request names the caller. */
+        /** Called with each request, because a sign-in carries the caller's name in its request. */
         void requested(Object request);
 
         /** Adds the fields that say who calls, and from where. */
@@ -56,12 +56,14 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Origin origin;
     private final String name;
 
-    /** The operations that wait for their results, which come in this order. */
+    /**
+     * The pipeline's operations that await results, in the order in which the results will come.
+     */
     private final Queue<Operation> pending = new ArrayDeque<>();
 
     /**
-     * How many operations wait for their results after those in {@code pending}. They did not fit
-     * in the heap limit, so they get no audit line.
+     * The number of waiting operations that were left out of {@code pending} because of the memory
+     * limit. Their results come last, and they get no audit line.
      */
     private int untracked;
 

@@ -21,7 +21,10 @@ public final class CallUsage {
     private final ServerCall<?, ?> call;
     private final InetSocketAddress connection;
 
-    /** The requests that hold memory until all their operations are answered, the oldest first. */
+    /**
+     * The requests with unanswered operations, oldest first. Each holds memory until fully
+     * answered.
+     */
     private final Queue<RequestCost> unanswered = new ArrayDeque<>();
 
     /** How many operations of the {@code unanswered} requests already have a response. */

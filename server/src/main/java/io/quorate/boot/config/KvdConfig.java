@@ -42,8 +42,8 @@ public record KvdConfig(
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
      * @param zone empty if none is set
-     * @param standbyTimeout how long the node serves without contact to each site; zero for no
-     *     limit, empty to keep the cluster's current value
+     * @param standbyTimeout the node stops serving if a majority of any one site has not answered
+     *     for this long; zero for no limit, empty to keep the cluster's current value
      */
     public record Node(
             NodeId id, Path dataDir, String zone, String site, Optional<Duration> standbyTimeout) {}
@@ -106,14 +106,15 @@ public record KvdConfig(
             Duration heartbeat) {
 
         /**
-         * The minimum election timeout of all groups but group 1. With less, a busy node cannot
-         * finish the elections of a hundred groups in time, and each failed one adds load.
+         * The minimum election timeout of all groups except group 1, the metadata group. With a
+         * shorter one, a busy node cannot finish the elections of a hundred groups in time, and
+         * each failed election adds load.
          */
         private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
 
         /**
-         * The settings for one group. Its timeouts are whole multiples of group 1's, so that the
-         * heartbeats of all groups are sent together.
+         * The consensus settings for one group. Its timeouts are whole multiples of the configured
+         * ones, which group 1 uses, so that the heartbeats of all groups are sent together.
          */
         public Consensus forGroup(GroupId group) {
             if (group.isFirst()) return this;

@@ -70,7 +70,10 @@ final class SettingParsers {
     /** The highest rate setting, in bytes a second: networks are no faster. */
     static final long RATE_MAX = 64L << 30;
 
-    /** The shortest history retention; a few times the interval of the compaction check. */
+    /**
+     * The shortest history retention allowed. It is a few times as long as the interval at which
+     * the leader checks whether to compact.
+     */
     static final Duration HISTORY_KEEP_MIN = Duration.ofSeconds(1);
 
     /** The longest history retention that can be given as a duration. */

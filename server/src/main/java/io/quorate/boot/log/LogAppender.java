@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 /** Formats events and queues their lines, without ever waiting. Any thread may use it. */
 final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
-    /** The packages that handle input from outside the process. */
+    /**
+     * The packages that handle input from outside the process. Their warnings and errors are
+     * rate-limited, so that such input cannot flood the log.
+     */
     private static final List<String> EXPOSED_PACKAGES =
             Stream.of("adapter", "transport", "peer", "call", "auth", "api")
                     .map(name -> Logging.PROJECT_PACKAGE + "." + name + ".")

@@ -131,7 +131,8 @@ public final class NodeEvents implements ReplicaObserver {
     }
 
     /**
-     * Adds an event to the console. Groups other than 1 add only alarms, or they would flood it.
+     * Adds an event to the web console. Only the metadata group (group 1) shows all its events.
+     * Other groups show only alarms, or they would flood the console.
      */
     private void show(Kind kind, String text) {
         if (group.isFirst()) console.add(kind, text);

@@ -46,22 +46,23 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
- * Restores a backup into a new cluster, for {@code --restore-from}. Each first member gets the same
- * file and makes the same state from it. Its journal begins right after the state's last entry, as
- * if the node had installed a snapshot. Keys and history stay as they were. The members are those
- * of {@code --initial-cluster}. New revisions and ids are above all that the saved cluster may have
- * used ({@link KeyValueMachine#beginEpoch}).
+ * Restores a backup into a new cluster, for {@code --restore-from}. Each member in {@code
+ * --initial-cluster} gets the same backup file and builds the same state from it. Its journal
+ * begins right after the state's last entry, as if it had installed a snapshot. Keys and history
+ * stay as they were. New revisions and ids are above all that the old cluster may have used ({@link
+ * KeyValueMachine#beginEpoch}).
  *
- * <p>The cluster's id also depends on the snapshot. So members with another file or none belong to
- * another cluster, and so do the nodes of the old cluster, even if they have the same addresses.
+ * <p>The new cluster's id also depends on the backup. So a node started with a different backup, or
+ * with none, belongs to another cluster. So do the old cluster's nodes, even at the same addresses.
  */
 final class BackupRestorer {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestorer.class);
 
     /**
-     * Hashed into a restored cluster's id, so that releases that restore differently reject each
-     * other. Change it whenever {@link KeyValueMachine#beginEpoch} changes behavior.
+     * A text that is hashed into a restored cluster's id. If two releases restore a backup
+     * differently, their nodes get different ids and reject each other. Change it whenever {@link
+     * KeyValueMachine#beginEpoch} changes behavior.
      */
     private static final Bytes RESTORE_SEMANTICS =
             Bytes.utf8("revisions, ids and the secrets of rings begin anew");
@@ -79,7 +80,10 @@ final class BackupRestorer {
     /** The last entry of each restored state. The group's new log begins after it. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
-    /** What the backup holds of each group; reveals transactions saved in only some groups. */
+    /**
+     * A summary of each group's snapshot in the backup. Comparing them reveals cross-group
+     * transactions that were saved in only some of their groups.
+     */
     private final SortedMap<GroupId, SnapshotContents> saved = new TreeMap<>();
 
     BackupRestorer(NodeId self, BackupReader backup, long clusterId, StateOpener stateOpener) {
@@ -117,7 +121,8 @@ final class BackupRestorer {
 
     /**
      * Identifies a restored cluster's initial state: a hash of the snapshot and of this release's
-     * restore semantics. Releases that restore the same file differently reject each other.
+     * rules for restoring. So nodes whose releases restore the same file differently get different
+     * ids, and refuse to form a cluster.
      */
     private static Bytes restoreId(Bytes snapshot) {
         var hash = new ContentHash();
@@ -129,8 +134,8 @@ final class BackupRestorer {
     /**
      * The id of a cluster that is restored from a backup.
      *
-     * @param plain the id that the same settings give without a backup
-     * @param restoreId the id of the initial state, which is in each member's identity file
+     * @param plain the cluster id that the same settings would give without a backup
+     * @param restoreId identifies the restored state; each member keeps it in its identity file
      */
     static long clusterId(long plain, Bytes restoreId) {
         var hash = new ContentHash();

@@ -120,7 +120,10 @@ public final class RootPasswordReset implements AutoCloseable {
         }
     }
 
-    /** Persists that a reset to this password has begun, or returns the earlier such record. */
+    /**
+     * Records on disk that a reset of root's password to this one has begun. If a record for the
+     * same password already exists, returns that one instead.
+     */
     private RootResetFile begin(long generation) throws IOException {
         Optional<RootResetFile> earlier =
                 RootResetFile.read(dataDir)

@@ -115,8 +115,8 @@ public final class SoleSurvivor {
                 soleMember(self, first, storage.first().state().epoch(), storage.promotion());
         List<GroupAppend> appends = records(logs, alone);
         boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
-        // Make older releases refuse the data directory. They would mistake the epoch that this
-        // recovery begins for a standby site's promotion, or fail on it.
+        // If this recovery begins a new epoch, make older releases refuse the data directory. They
+        // would mistake the new epoch for the promotion of a standby site, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
         if (!appends.isEmpty()) storage.journal().write(appends);
         boolean fences =
@@ -141,10 +141,10 @@ public final class SoleSurvivor {
     }
 
     /**
-     * The journal records that make a node the only member of each group in which it is not yet
-     * alone.
+     * The journal records that make this node the only member of each group. Groups in which it
+     * already is the only member are skipped.
      *
-     * @param soleMember see {@link #soleMember}
+     * @param soleMember the new membership, from {@link #soleMember}
      */
     static List<GroupAppend> records(List<GroupLog> logs, Members soleMember)
             throws StartupException {
@@ -164,9 +164,11 @@ public final class SoleSurvivor {
     /**
      * The new membership of every group, with this node alone.
      *
-     * @param first the log of group 1
-     * @param stateEpoch the epoch of group 1's state, which a restore may have raised
-     * @param promotion what the node knows of a promotion, which some groups may have begun
+     * @param first the log of group 1, the metadata group
+     * @param stateEpoch the epoch (restore generation) in group 1's state, which a restore may have
+     *     raised
+     * @param promotion what the node knows of a standby site's promotion, which some groups may
+     *     have begun
      */
     static Members soleMember(
             NodeId self, GroupLog first, long stateEpoch, PromotionState promotion)
@@ -188,8 +190,8 @@ public final class SoleSurvivor {
     }
 
     /**
-     * Whether a standby site was promoted without this node. If so, the recovery must not fence the
-     * promoted members, nor take a higher epoch than theirs.
+     * Whether a standby site was promoted to primary without this node. If so, this node's recovery
+     * must neither fence off that site's members nor supersede them with a higher epoch.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();

@@ -16,7 +16,10 @@ public final class DataDirectoryException extends IOException {
         super("data directory " + directory + ": " + why, cause);
     }
 
-    /** The exception for a corrupt file, with what kvd cannot do without it. */
+    /**
+     * The exception for a corrupt file. {@code consequence} says what kvd cannot do without the
+     * file.
+     */
     static DataDirectoryException corruptFile(Path directory, String file, String consequence) {
         return new DataDirectoryException(
                 directory, "its file '" + file + "' is damaged, " + consequence);

@@ -58,15 +58,16 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The most stores for which this node has descriptors to spare; it vetoes creating more. */
+    /** The limit for creating groups: how many stores this node can spare file descriptors for. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
     }
 
     /**
-     * The most stores that this node opens. This exceeds {@link #storesCreatedMax}, the limit for
-     * creating groups, because existing groups may already be over that limit.
+     * The most stores (one per group) that this node opens. It is higher than {@link
+     * #storesCreatedMax}, the limit for creating groups, because more groups than that may already
+     * exist.
      */
     public int storesOpenedMax() {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);

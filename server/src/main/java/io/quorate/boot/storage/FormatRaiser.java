@@ -31,7 +31,10 @@ public final class FormatRaiser implements AutoCloseable {
         this.dataDir = dataDir;
     }
 
-    /** Raises the format in the background, if this cluster version needs a higher one. */
+    /**
+     * Upgrades the data directory's format version in the background, if this cluster version needs
+     * a higher one.
+     */
     public void follow(long nowNanos, int clusterVersion) {
         int format = IdentityFile.formatOf(clusterVersion);
         if (format <= written || (format == tried && nowNanos - triedNanos < RETRY_NANOS)) return;

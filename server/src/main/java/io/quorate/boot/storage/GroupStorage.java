@@ -40,7 +40,10 @@ public record GroupStorage<S>(
         /** An empty log, for a group that is new to this node. */
         LogSource NONE = (_, _, members) -> RecoveredState.NOTHING.withMembers(members);
 
-        /** Reads the log after the state's last applied entry, given the state's members. */
+        /**
+         * Reads the group's log after {@code applied}, the state machine's last applied entry.
+         * {@code members} is the membership as of that entry.
+         */
         RecoveredState after(GroupId group, LogId applied, Members members)
                 throws IOException, JournalCorruptException;
 

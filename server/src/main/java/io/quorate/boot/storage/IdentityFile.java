@@ -34,7 +34,7 @@ public record IdentityFile(
         EngineKind engine,
         Optional<Bytes> restoreId) {
 
-    /** The layout of a directory with one group under Raft, which every version reads. */
+    /** The original data directory format, with a single Raft group. Every release can read it. */
     private static final int FIRST_FORMAT = 1;
 
     /** The format of a directory with Paxos, several groups or zones. Older releases refuse it. */
@@ -83,8 +83,9 @@ public record IdentityFile(
     }
 
     /**
-     * The data directory's format number for a cluster version. Each version after {@code
-     * WITH_SITES} raises it, so that an older release refuses data that it cannot decode.
+     * The data directory's format number for a cluster version. The number rises with each cluster
+     * version after {@code WITH_SITES}, so that an older release refuses data that it cannot
+     * decode.
      */
     static int formatOf(int clusterVersion) {
         return clusterVersion <= ClusterVersion.WITH_SITES
@@ -92,7 +93,7 @@ public record IdentityFile(
                 : FORMAT_WITH_GROUPS + clusterVersion - ClusterVersion.WITH_SITES;
     }
 
-    /** Refuses the directory to another node, another cluster or another engine. */
+    /** Throws if the data directory belongs to another node, cluster or consensus engine. */
     void requireOwner(Path directory, NodeId self, long cluster, EngineKind wanted)
             throws DataDirectoryException {
         if (!node.equals(self))

@@ -10,10 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code ties}. It binds a data directory to its journal, and records whether the cluster
- * has accepted the directory. The file is written when the journal is created, before the node
- * sends a message. It is missing if an earlier release last used the directory, or if the first
- * start was interrupted.
+ * The content of the file named {@code ties}, which binds a data directory to its journal and
+ * records whether the cluster has accepted the directory. The file is written when the journal is
+ * created, before the node sends a message. It is missing if an earlier release last used the
+ * directory, or if the first start was interrupted.
  *
  * @param journal the id of the journal that holds this node's votes and log
  * @param status whether the cluster has confirmed that this node has not lost a disk

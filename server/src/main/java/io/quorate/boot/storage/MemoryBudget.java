@@ -52,7 +52,10 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
     }
 
-    /** The budget of an embedded node: no more than the launcher gives {@code kvd}. */
+    /**
+     * The budget of an embedded node: the JVM's memory limits, capped at those that the launcher
+     * script sets for {@code kvd}.
+     */
     public static MemoryBudget ofEmbeddedNode() {
         MemoryBudget all = ofProcess();
         return new MemoryBudget(

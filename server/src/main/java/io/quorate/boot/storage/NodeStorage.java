@@ -28,9 +28,9 @@ import java.util.Optional;
 /**
  * A node's opened and checked data directory, journal, and the store of group 1.
  *
- * @param binding the journal binding, as read at startup
- * @param roster the roster, as read at startup
- * @param promotion the promotion state, as read at startup
+ * @param binding which journal belongs to the data directory, as read at startup
+ * @param roster the groups and rings that this node must hold, as read at startup
+ * @param promotion the node's Paxos state for site promotions, as read at startup
  * @param log reads each group's log, after applying any pending promotion; valid only until the
  *     journal's thread starts
  * @param first the data of group 1
@@ -118,8 +118,8 @@ public record NodeStorage(
     }
 
     /**
-     * A log source that applies a standby site's promotion plan to each consensus group before
-     * reading the group's log.
+     * A source of the groups' logs at startup, for a node whose standby site is promoted to
+     * primary. It applies the promotion plan to each consensus group's log before reading that log.
      */
     private static GroupStorage.LogSource promoted(
             PromotionPlan plan, KvdConfig config, RosterFile roster, Journal journal) {
@@ -136,8 +136,9 @@ public record NodeStorage(
     }
 
     /**
-     * Which journal must exist at startup: the one with the recorded id, or else any. It may be
-     * missing only if the node has never met a peer or hosted a second group.
+     * Which journal must exist at startup. If the data directory records a journal id, it must be
+     * that journal; otherwise any will do. It may be missing only if, in addition, the node has
+     * never met a peer or hosted a second group.
      */
     private static ExpectedJournal expectedJournal(
             Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {
@@ -147,8 +148,9 @@ public record NodeStorage(
     }
 
     /**
-     * Returns the file that ties the data directory to its journal, and writes it if it is missing.
-     * The directory is then marked as new if the node has never met a peer, and so never voted.
+     * Returns the file that ties the data directory to its journal. If the file is missing, writes
+     * it. The written file marks the directory as new if the node has never met a peer, and so has
+     * never voted.
      */
     private static JournalBinding bindJournal(
             Optional<JournalBinding> known, DataDirectory directory, Journal journal)

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * @param limits the limits of each replica
  * @param shares the shared budgets; each group gets its share from {@link GroupBudgets#another}
  * @param backups the rate limit for clients that save snapshots
- * @param capacity the number of stores at which this node stops the cluster from creating more
+ * @param capacity the most stores that this node can host; at that number, the cluster creates no
+ *     more groups or quorum keyspaces
  */
 public record ResourceBudgets(
         MemoryBudget memory,

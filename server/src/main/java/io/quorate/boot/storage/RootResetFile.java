@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The last reset of root's password that this node has started. It is written before the change is
- * proposed, so a crash cannot make the node forget a completed reset.
+ * The file that records the last reset of root's password that this node has started. It is written
+ * before the reset is proposed, so a crash cannot make the node forget a completed reset.
  *
  * @param passwordHash a salted, slow hash, as for users' passwords
- * @param generation root's revocation counter before the reset; -1 if authentication was off. The
- *     reset increments the counter, which shows that it is done
+ * @param generation the counter of root's credential revocations before the reset; -1 if
+ *     authentication was off. The reset increments it, so a higher value means that it is done
  */
 public record RootResetFile(String passwordHash, long generation) {
 

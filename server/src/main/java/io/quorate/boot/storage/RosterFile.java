@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The file {@code roster}: a node's own copy of the keyspace directory, from which it starts its
- * groups without asking group 1. It is made durable before a new group sends a message, and before
- * a removed group's files are deleted.
+ * The file {@code roster}: a node's own copy of the keyspace directory. With it, the node starts
+ * its groups without asking group 1, the metadata group. It is made durable before a new group
+ * sends a message, and before a removed group's files are deleted.
  *
- * @param epoch the epoch of group 1
+ * @param epoch the number of restores and disaster failovers that group 1 has gone through
  */
 public record RosterFile(Directory directory, long epoch) {
 
@@ -31,7 +31,8 @@ public record RosterFile(Directory directory, long epoch) {
             Pattern.compile("epoch: ([0-9]{1,18})\ndirectory: ([0-9a-f]+)\n");
 
     /**
-     * The cluster's epoch at the creation of a group. A restore or a promotion begins a new epoch.
+     * The epoch that the cluster had when a group was created. The epoch is a number that rises at
+     * each restore or promotion of a standby site.
      */
     public long firstEpoch(Route.InGroup route) {
         return directory.firstEpoch(route, epoch);

@@ -55,14 +55,14 @@ final class BufferAllocator extends PooledByteBufAllocator {
                 true);
     }
 
-    /** The pool of a node that has stopped, or else a new one. */
+    /** Reuses the buffer pool of a stopped node in this JVM, or else creates a new pool. */
     static BufferAllocator take() {
         return Optional.ofNullable(IDLE.poll()).orElseGet(BufferAllocator::new);
     }
 
     /**
-     * Offers this pool for reuse, unless it has leaked buffers, which the next node would be
-     * charged for.
+     * Offers this pool to the next node that starts in this process. A pool with leaked buffers is
+     * not offered, because they would count against that node's memory limit.
      */
     void recycle() {
         if (pinnedDirectMemory() > 0) return;

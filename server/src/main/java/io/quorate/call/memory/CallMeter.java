@@ -149,20 +149,23 @@ public final class CallMeter extends ServerStreamTracer {
 
     /**
      * The extra memory that the last request takes once parsed. A stream that keeps the request
-     * must charge it too.
+     * must count these bytes against the memory budget too.
      */
     public int parsedBytes() {
         return parsedBytes;
     }
 
-    /** The total memory that the last request takes while it waits for its response. */
+    /** The total memory that the request just parsed takes until it is answered. */
     public long memoryBytes(Object request) {
         long wire = request instanceof MessageLite message ? message.getSerializedSize() : 0;
         long operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 0;
         return wire + parsedBytes + operations * OPERATION_BYTES;
     }
 
-    /** Whether a request was dropped unparsed. Neither it nor a later one may be handled. */
+    /**
+     * Whether a request of this call was dropped unparsed. If so, neither that request nor any
+     * later one may be handled.
+     */
     boolean hasDropped() {
         return hasDropped;
     }
@@ -176,8 +179,8 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * Keeps the request's bytes charged, even if the call ends. Run the result once to release
-     * them.
+     * Keeps the request's bytes counted against the memory budget, even if the call ends. Run the
+     * returned task once to release them.
      */
     public Runnable retain() {
         long retained = held.getAndSet(0);
@@ -185,7 +188,10 @@ public final class CallMeter extends ServerStreamTracer {
         return () -> budget.release(retained);
     }
 
-    /** Charges at least this many bytes for a failed request that is kept for a retry. */
+    /**
+     * Raises this call's charge on the memory budget to at least this many bytes. Used while a
+     * failed request stays in memory for a retry.
+     */
     public void holdAtLeast(long bytes) {
         long more = bytes - held.get();
         if (more <= 0 || isClosed) return;
@@ -193,14 +199,17 @@ public final class CallMeter extends ServerStreamTracer {
         held.addAndGet(more);
     }
 
-    /** Sets the counter of unread response bytes of this call's user. Call on the event loop. */
+    /**
+     * Sets the counter of response bytes that this call's user has not read yet. Call on the event
+     * loop.
+     */
     public void setUserResponseBytes(LongConsumer counter) {
         userResponseBytes = counter;
     }
 
     /**
-     * Charges a response to this call's user until the client has read it. etcd's API needs this:
-     * by the time it responds, its inner calls, which would be charged otherwise, have ended.
+     * Charges a response to this call's user until the client has read it. Needed for etcd's API,
+     * whose responses are sent after the dispatcher has stopped counting the call.
      */
     public void holdResponse(MessageLite response) {
         if (isClosed) return;
@@ -208,7 +217,10 @@ public final class CallMeter extends ServerStreamTracer {
         userResponseBytes.accept(response.getSerializedSize());
     }
 
-    /** Releases the request bytes, because they are answered or charged elsewhere. */
+    /**
+     * Returns the requests' bytes to the memory budget, once the requests are answered or their
+     * memory is counted elsewhere.
+     */
     void release() {
         budget().release(held.getAndSet(0));
     }

@@ -18,7 +18,10 @@ import java.util.concurrent.Executor;
 @Sharable
 public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
 
-    /** The check interval, short enough that a fast network cannot fill the remaining memory. */
+    /**
+     * How often the off-heap memory is checked: so often that even a fast network cannot fill the
+     * remaining memory between two checks.
+     */
     private static final long CHECK_NANOS = 20_000_000;
 
     /**

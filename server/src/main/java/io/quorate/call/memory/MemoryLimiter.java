@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 /**
  * Sheds load when memory is short. It refuses requests before they are handled, and drops the
  * responses of unary calls. A write whose response is dropped is still reported as done, without
- * its results. A streamed request is charged here only until it reaches the service, which then
- * charges it itself.
+ * its results. The memory of a streamed request is counted here only until the request reaches the
+ * service, which counts it from then on.
  */
 public final class MemoryLimiter implements ServerInterceptor {
 
@@ -110,8 +110,8 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
 
         /**
-         * Whether a stream's next request may be handled. Also releases the request's memory
-         * charge, because the stream's service charges it from here on.
+         * Whether a stream's next request may be handled. Also stops counting the request's memory
+         * here, because the service that handles the stream counts it from now on.
          */
         boolean takeNext() {
             meter.release();
@@ -156,7 +156,9 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
     }
 
-    /** The header of a response of Quorate's API; the default one for any other response. */
+    /**
+     * Extracts a response's {@code ResponseHeader}. Returns an empty one if the response has none.
+     */
     private static ResponseHeader receipt(Message response) {
         var field = response.getDescriptorForType().findFieldByName("header");
         return field != null && response.getField(field) instanceof ResponseHeader header

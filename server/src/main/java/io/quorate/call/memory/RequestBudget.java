@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RequestBudget {
 
     /**
-     * A request up to this size is accepted even over budget, unless it is much larger once parsed.
-     * The limit on open calls bounds such requests.
+     * A request up to this size is accepted even if the budget is used up, unless it is much larger
+     * once parsed. The limit on open calls bounds the memory of such requests.
      */
     static final int SMALL_BYTES_MAX = 1 << 10;
 

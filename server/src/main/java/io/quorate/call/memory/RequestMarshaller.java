@@ -43,14 +43,18 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     private final Message prototype;
     private final int unknownFieldsMax;
 
-    /** Whether the call has only one request. A stream's requests are charged even if tiny. */
+    /**
+     * Whether the call has only one request. Only then may a tiny request be parsed without
+     * charging it to the memory budget.
+     */
     private final boolean isSingle;
 
     private RequestMarshaller(MethodDescriptor<Q, ?> method) {
         this.plain = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
         this.isSingle = method.getType().clientSendsOneMessage();
         this.prototype = (Message) plain.getMessagePrototype();
-        // Only Quorate's requests are forwarded unchanged, so only they keep unknown fields.
+        // Keep unknown fields only in requests of Quorate's own API, because only those are
+        // forwarded unchanged to other members.
         boolean isOwn = prototype.getDescriptorForType().getFullName().startsWith("quorate.");
         this.unknownFieldsMax = isOwn ? UNKNOWN_FIELDS_MAX : 0;
     }

@@ -57,8 +57,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * How many bytes of its next request a refused stream has received. gRPC keeps a partial
-     * request in memory until the rest arrives.
+     * How many bytes of its next request a stream holds, if it was refused for overload; else 0.
+     * gRPC keeps a partial request in memory until the rest arrives.
      */
     long refusedBytes(OpenStream stream) {
         StreamListener<?> requests = open.get(stream);

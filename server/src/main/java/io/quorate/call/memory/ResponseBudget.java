@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  */
 public final class ResponseBudget {
 
-    /** A response up to this size is sent even when the budget is used up. */
+    /** A response up to this size is sent even when the memory budget for responses is used up. */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
     /** The response size assumed for each waiting task: a page of a range, or a large value. */
@@ -25,12 +25,12 @@ public final class ResponseBudget {
     private static final long CHECK_NANOS_MIN = 500_000;
 
     /**
-     * Buffers count as under pressure above this multiple of the budget. Only requests that no
-     * service has asked for yet can fill them that far.
+     * The connections' buffers count as under pressure above this multiple of the budget. Responses
+     * alone cannot fill them that far; only incoming requests that are still unread can.
      */
     private static final double PRESSURE_FACTOR = 1.25;
 
-    /** With buffers above this multiple of the budget, off-heap memory may soon run out. */
+    /** If connection buffers exceed the budget by this factor, off-heap memory may soon run out. */
     private static final double OVERRUN_FACTOR = 1.5;
 
     private final long bytesMax;
@@ -94,7 +94,10 @@ public final class ResponseBudget {
         return remaining() > 0;
     }
 
-    /** Whether a response that cannot wait may be sent now. */
+    /**
+     * Whether a response that cannot be delayed may be sent now: it is small, or the budget has
+     * room.
+     */
     public boolean hasCapacityFor(MessageLite response) {
         return response.getSerializedSize() <= SMALL_BYTES_MAX || hasCapacity();
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SlowClientEvictor {
 
-    /** How often to check which clients read. */
+    /** How often to check whether clients are still reading their responses. */
     public static final long CHECK_MILLIS = 1_000;
 
     /** How long a client may read nothing while the response budget is used up. */

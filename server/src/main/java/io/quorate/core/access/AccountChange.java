@@ -16,7 +16,10 @@ public sealed interface AccountChange {
      */
     record Enable(String rootPasswordHash) implements AccountChange {}
 
-    /** Enables authentication, but gives anonymous callers the root role so setup can go on. */
+    /**
+     * Enables authentication, but gives anonymous callers the root role, so that they can finish
+     * setting up users.
+     */
     record EnableOpenly() implements AccountChange {}
 
     /** Disables authentication, but keeps the users and roles. */
@@ -51,7 +54,7 @@ public sealed interface AccountChange {
     /** Stores the public key that verifies a member's tokens. Creates no new revision. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /** Whether this change enables authentication. All others are refused while it is off. */
+    /** Whether this change turns authentication on. While it is off, other changes are refused. */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

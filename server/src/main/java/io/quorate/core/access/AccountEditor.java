@@ -27,7 +27,10 @@ public final class AccountEditor {
     /** The role that the anonymous user gets when authentication is enabled. */
     public static final String UNRESTRICTED_ROLE = "unrestricted";
 
-    /** The size limit of the encoded accounts, so that a group's copy fits one log entry. */
+    /**
+     * The size limit of all users and roles, encoded. They are copied to each group in one log
+     * entry.
+     */
     public static final int BYTES_MAX = 512 << 10;
 
     /** Limits on roles and grants, because authorization checks all of a user's grants. */
@@ -144,13 +147,14 @@ public final class AccountEditor {
         if (isEnabled) return Optional.of(AccountRefusal.USERS_ON);
         isEnabled = true;
         roles.put(ROOT_ROLE, List.of(Grant.of(Right.ROOT)));
-        // This role has every right but BACKUP and ROOT.
+        // The unrestricted role has every right but BACKUP and ROOT.
         Set<Right> unrestricted = EnumSet.range(Right.READ, Right.OPERATE);
         roles.put(UNRESTRICTED_ROLE, unrestricted.stream().map(Grant::of).toList());
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        // An unfinished setup of authentication may have left anonymous with the root role.
+        // While an etcd client sets up users, the user anonymous has the root role. Remove that
+        // role, in case such a setup was never finished.
         anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
         users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));

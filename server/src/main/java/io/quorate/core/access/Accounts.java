@@ -18,10 +18,10 @@ import java.util.function.Predicate;
  *
  * @param version the revision of group 1 that last changed users or roles
  * @param lastUser the highest user number ever assigned
- * @param users by number
- * @param roles the grants of each role, by its name
- * @param revokedCertificates their fingerprints
- * @param signingKeys the public keys that verify the members' tokens, oldest first
+ * @param users the users, by their numbers
+ * @param roles the grants of each role, by the role's name
+ * @param revokedCertificates the fingerprints of the revoked certificates
+ * @param signingKeys the public keys that verify the auth tokens that members issue, oldest first
  */
 public record Accounts(
         long version,
@@ -78,7 +78,10 @@ public record Accounts(
         return others.version > version ? others : this;
     }
 
-    /** The copy for another group: without secrets, and with only its keyspaces' grants. */
+    /**
+     * The copy of these accounts that group 1 sends to another group. It has no secrets, and only
+     * the grants that apply to that group's keyspaces.
+     */
     public Accounts copyFor(IntPredicate keyspaces) {
         var bare = new TreeMap<>(users);
         bare.replaceAll((_, user) -> user.withoutSecrets());

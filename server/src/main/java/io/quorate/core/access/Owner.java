@@ -3,16 +3,22 @@ package io.quorate.core.access;
 import java.util.Optional;
 
 /**
- * The user on whose behalf leases and registered clients are created and looked up. Their ids can
- * be guessed, so they are hidden from other users. Those of user 0 (anonymous, or no user) are
- * visible to everybody.
+ * The user on whose behalf leases and exactly-once client registrations are created and looked up.
+ * Lease and client ids can be guessed, so one user's are hidden from other users. Those owned by
+ * user 0 (anonymous, or no user) are visible to everybody.
  */
 public record Owner(long user, boolean isRoot) {
 
-    /** Sees all leases and clients. Used internally, and while authentication is off. */
+    /**
+     * An owner that sees the leases and registered clients of all users. Used internally, and while
+     * authentication is off.
+     */
     public static final Owner ANYONE = new Owner(0, true);
 
-    /** A caller as an owner of leases. {@code privileges} is empty for a revoked credential. */
+    /**
+     * The identity under which a caller owns leases. {@code privileges} is empty if the caller's
+     * credential was revoked.
+     */
     public static Owner of(Caller caller, Optional<Privileges> privileges) {
         return new Owner(caller.user(), privileges.isPresent() && privileges.get().has(Right.ROOT));
     }

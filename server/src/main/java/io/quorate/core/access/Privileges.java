@@ -113,7 +113,10 @@ public final class Privileges {
         return Bytes.wrap(key);
     }
 
-    /** These privileges under the rule before cluster version 9: locks need the LOCK right. */
+    /**
+     * These privileges as they apply before cluster version 9: using a lock needs the LOCK right,
+     * and read and write access to the lock's keys is not enough.
+     */
     public Privileges needingRightLock() {
         if (byOldRule.isEmpty()) byOldRule = Optional.of(new Privileges(user, roles, true));
         return byOldRule.get();

@@ -27,7 +27,10 @@ public record Dot(long number) implements Comparable<Dot> {
         if (number < 0 || number >= END) throw new IllegalArgumentException("no dot: " + number);
     }
 
-    /** The first write id of a replica, given its slot and incarnation (restart number). */
+    /**
+     * The first write id of a replica, given its position in the ring and its incarnation, a number
+     * that grows at each restart.
+     */
     public static Dot first(int seat, long incarnation) {
         return new Dot(seat * PER_SEAT + incarnation * PER_INCARNATION);
     }

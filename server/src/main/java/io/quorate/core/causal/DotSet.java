@@ -26,13 +26,17 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this range ends with the last possible write id of a replica's incarnation. */
+        /**
+         * Whether this range ends with the highest write id that its replica can issue in that
+         * incarnation.
+         */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
         /**
-         * The part of this range that has the same replica and incarnation as its last write id.
+         * The tail of this range: the write ids with the same replica and incarnation (restart
+         * number) as the last one.
          */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
@@ -80,7 +84,9 @@ public final class DotSet {
         return new DotSet(Arrays.copyOf(bounds, size));
     }
 
-    /** All write ids that the replica in this slot can ever issue. */
+    /**
+     * All write ids that one replica can ever issue. Its seat is its position in the replica set.
+     */
     public static DotSet ofSeat(int seat) {
         return before(seat, Dot.INCARNATIONS);
     }
@@ -91,7 +97,7 @@ public final class DotSet {
         return of(List.of(new Run(from, from + incarnation * Dot.PER_INCARNATION)));
     }
 
-    /** The runs in ascending order. No two are adjacent. */
+    /** The set as ranges of consecutive write ids, in ascending order. No two are adjacent. */
     public List<Run> runs() {
         List<Run> runs = new ArrayList<>(runCount());
         for (int i = 0; i < bounds.length; i += 2) runs.add(new Run(bounds[i], bounds[i + 1]));
@@ -207,14 +213,18 @@ public final class DotSet {
         return startingAt(Dot.PER_INCARNATION - 1);
     }
 
-    /** This set, plus all earlier write ids that the same replica processes have issued. */
+    /**
+     * This set with its gaps filled: for each write id, it adds all earlier ids that the same
+     * replica issued since the same start of its process.
+     */
     public DotSet gapless() {
         return startingAt(0);
     }
 
     /**
-     * Moves each range's start to the first write id of an incarnation (a replica's process
-     * lifetime): back if {@code ahead} is 0, forward if it is an incarnation's size minus 1.
+     * Rounds each range's start to the first write id of an incarnation (one run of a replica's
+     * process). Rounds down if {@code ahead} is 0. Rounds up if {@code ahead} is the number of ids
+     * per incarnation minus 1.
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

@@ -92,7 +92,10 @@ public record Ring(
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
 
-    /** Whether an operator ever changed N, R, W or placement. That needs cluster version 7. */
+    /**
+     * Whether an operator ever changed N, R, W or placement, which is possible since cluster
+     * version 7.
+     */
     public boolean isAltered() {
         return firstCopies.isPresent();
     }
@@ -103,7 +106,8 @@ public record Ring(
     }
 
     /**
-     * Creates a ring on some of the members. The secret also seeds the {@link Placement}.
+     * Creates a ring (the replica set of a quorum keyspace) on some of the members. The {@link
+     * Placement} that picks them uses {@code secret} as its seed.
      *
      * @throws IllegalArgumentException with a message for users, if there are too few members
      */
@@ -140,7 +144,10 @@ public record Ring(
         };
     }
 
-    /** Whether a change would modify this ring. Zones only affect which nodes it would choose. */
+    /**
+     * Whether a change would modify this ring. Zones are ignored: they affect which nodes become
+     * replicas, but not whether anything changes.
+     */
     public boolean isChangedBy(RingChange change, Collection<NodeId> members) {
         return !after(change, members, Zones.NONE).equals(this);
     }
@@ -198,8 +205,9 @@ public record Ring(
     }
 
     /**
-     * A new ring without data, which replaces a ring whose replicas are all lost, even if there are
-     * fewer members than copies. Its new secret makes it reject the old causal contexts.
+     * An empty replica set to replace this one after all its replicas are lost. It is created even
+     * if there are fewer members than the replication factor. It signs causal contexts with a new
+     * secret, so it rejects the old ones.
      */
     public Ring successor(long epoch, Collection<NodeId> members, Zones zones) {
         RingSettings goal = target.map(Target::settings).orElse(settings);
@@ -210,8 +218,8 @@ public record Ring(
     }
 
     /**
-     * Derives a different signing secret. The part of the secret that seeds replica placement stays
-     * the same.
+     * Derives a new signing secret by adding a number to this ring's secret. The first 8 bytes stay
+     * the same, because they are the random seed for replica placement.
      */
     private Bytes secretPlus(long number) {
         byte[] other = secret.toArray();
@@ -224,14 +232,20 @@ public record Ring(
         return holders().isEmpty() && isChangedBy(new RingChange.Follow(), members);
     }
 
-    /** Whether the ring has finished adding and removing replicas after a change of voters. */
+    /**
+     * Whether this replica set has finished adding and removing replicas to match the given voters
+     * of the cluster.
+     */
     public boolean hasFollowed(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members)
                 && at(Stage.NEW).isEmpty()
                 && members.containsAll(holders());
     }
 
-    /** Whether the ring needs no change for these voters, and no replica joins or leaves. */
+    /**
+     * Whether the replica set is settled: it needs no change to fit the cluster's given voters, and
+     * no replica is joining or leaving.
+     */
     public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
     }
@@ -246,7 +260,10 @@ public record Ring(
         return nodes(stage -> stage == Stage.NEW || stage == Stage.FULL);
     }
 
-    /** How many replicas must be up to ensure both quorums, given that some serve no reads. */
+    /**
+     * How many replicas must be up to guarantee both the read and the write quorum. Replicas that
+     * are being added or retired count toward W, but not toward R.
+     */
     public int replicasNeeded() {
         return Math.max(settings.r() + replicas().size() - readers().size(), settings.w());
     }
@@ -273,7 +290,10 @@ public record Ring(
         return nodes;
     }
 
-    /** The stage of the replica in this slot. A slot that this ring does not have yet is NEW. */
+    /**
+     * The lifecycle stage of the replica in slot {@code seat}; NEW if the ring has no such slot
+     * yet.
+     */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }

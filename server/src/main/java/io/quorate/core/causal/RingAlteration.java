@@ -34,8 +34,8 @@ public final class RingAlteration {
         boolean isThere = goal.equals(now) && ring.replicas().containsAll(target.replicas());
         if (ring.target().map(target::equals).orElse(isThere)) return ring;
 
-        // Drop replicas that an unfinished change added and this request omits. Otherwise writes
-        // would wait for them, even if they are dead.
+        // An unfinished earlier change may have added replicas that this request does not list.
+        // Drop them, or else writes would wait for them even if they are dead.
         List<NodeId> dropped = ring.at(Stage.ADDED);
         dropped.removeAll(target.replicas());
         List<Seat> seats = restaged(retiring(ring, List.of()), dropped, Stage.ADDED, Stage.LEAVING);
@@ -46,7 +46,10 @@ public final class RingAlteration {
         return next(ring, first, seats, Optional.of(target));
     }
 
-    /** Whether the new quorums can apply at once, even while a replica is down. */
+    /**
+     * Whether the new read and write quorums can take effect in a single step, which works even
+     * while a replica is down.
+     */
     private static boolean needsNoSteps(Ring ring, RingSettings now, RingSettings goal) {
         boolean meetsBothWays =
                 ring.target().isEmpty()
@@ -92,7 +95,10 @@ public final class RingAlteration {
                 .toList();
     }
 
-    /** Adds replicas. W grows with N, so that a write still reaches as many old replicas. */
+    /**
+     * Adds replicas. W grows by the number added, so that every write quorum still includes at
+     * least as many of the old replicas as before.
+     */
     private static Ring widen(Ring ring, List<NodeId> newcomers) {
         RingSettings now = ring.settings();
         List<Seat> seats = new ArrayList<>(ring.seats());
@@ -102,7 +108,10 @@ public final class RingAlteration {
         return next(ring, wider, seats, ring.target());
     }
 
-    /** Takes the next step: raises quorums, lowers them, removes surplus replicas, or finishes. */
+    /**
+     * The ring after the next step toward its target. The step is the first of these that is
+     * needed: raise R or W, lower them, remove surplus replicas, or finish.
+     */
     private static Ring narrow(Ring ring) {
         Ring.Target target = ring.target().orElseThrow();
         RingSettings now = ring.settings();

@@ -1,12 +1,12 @@
 package io.quorate.core.causal;
 
 /**
- * A change of a ring's membership, which a replica proposes to the directory. A change that is late
- * or repeated has no effect.
+ * A change of a ring's membership. A replica proposes it to group 1, which stores all rings in the
+ * keyspace directory. A change that is late or repeated has no effect.
  */
 public sealed interface RingChange {
 
-    /** Adapts to the cluster's voters: replicas on removed nodes leave, and others replace them. */
+    /** Adapts the replica set to the cluster's voters: replicas on removed nodes are replaced. */
     record Follow() implements RingChange {}
 
     /** A new replica has merged the rows of all others. */
@@ -16,15 +16,16 @@ public sealed interface RingChange {
     record Left(int seat) implements RingChange {}
 
     /**
-     * Makes the keyspace directory adopt a newer ring version that a replica knows. This is needed
-     * after recovery from a lost majority: the survivor may have learned that version from its
-     * peers, while its own copy of the directory is older.
+     * Makes the keyspace directory adopt a newer version of a ring's configuration from one of its
+     * replicas. This is needed after recovery from a lost majority: the surviving node may have
+     * learned that version from its peers before its copy of the directory had it.
      */
     record Adopt(Ring later) implements RingChange {}
 
     /**
-     * Starts the next step of a change of quorums or replicas, once all replicas have this ring
-     * version and all writes made under earlier versions. Since cluster version 7.
+     * Starts the next step of a multi-step change of the ring's quorums or replicas. It is proposed
+     * once every replica has this ring version, and all writes made under earlier versions. Exists
+     * since cluster version 7.
      */
     record Advance(long version) implements RingChange {}
 }

@@ -9,7 +9,10 @@ package io.quorate.core.causal;
  */
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 
-    /** The largest N. With more, a row with one value from each replica might not fit a message. */
+    /**
+     * The largest replication factor N. With more replicas, a row with one value from each might
+     * not fit in a message.
+     */
     public static final int COPIES_MAX = 5;
 
     /**

@@ -59,7 +59,10 @@ public final class ClockOffsets {
 
     private final Set<NodeId> learners = new TreeSet<>();
 
-    /** Sets the learners. They count toward the median only once sampled, as they may be down. */
+    /**
+     * Sets the learners. A learner may be down, so it counts toward the median of the clocks only
+     * once its clock has been sampled.
+     */
     public void setLearners(Collection<NodeId> ids) {
         learners.clear();
         learners.addAll(ids);
@@ -103,7 +106,7 @@ public final class ClockOffsets {
 
     /**
      * A range that contains the median of all members' clocks, even if some were not sampled. Empty
-     * unless a majority was sampled.
+     * if the cluster is too small, or no majority was sampled.
      */
     private Optional<Estimate> commonTime(long nowNanos, long wallMicros) {
         return members() < CLOCKS_MIN ? Optional.empty() : median(nowNanos, wallMicros);

@@ -4,11 +4,12 @@ package io.quorate.core.clock;
  * One member's view of the time at one moment, in milliseconds since 1970.
  *
  * @param wallMillis the member's own clock
- * @param correctedMillis its own clock, or the common time (the median of all members' clocks) if
- *     its clock is surely wrong; may go backward
- * @param earliestMillis a time that most clocks (both, if there are two) have surely reached; 0 if
- *     unknown
- * @param latestMillis the corrected time, or a later one if the common time may be well ahead of it
+ * @param correctedMillis its own clock, or the median of all members' clocks if its own is surely
+ *     wrong; may go backward
+ * @param earliestMillis a lower bound: a time that most clocks (both, if there are two) have surely
+ *     reached; 0 if unknown
+ * @param latestMillis an upper bound: {@code correctedMillis}, or the highest estimate of the
+ *     median if that is much later
  */
 public record ClockReading(
         long wallMillis, long correctedMillis, long earliestMillis, long latestMillis) {

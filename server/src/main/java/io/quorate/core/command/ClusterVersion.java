@@ -53,16 +53,19 @@ public final class ClusterVersion {
     /** The version from which members report their revisions during a standby site's promotion. */
     public static final int WITH_REPORTED_REVISIONS = 9;
 
-    /** The version that added sliding token expiry, and etcd's rules for root and for locks. */
+    /**
+     * The version that added three behaviors of etcd: using a token extends its life, the user root
+     * can be removed while anonymous has the role root, and locks need no separate lock permission.
+     */
     public static final int WITH_ETCD_USERS = 9;
 
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 
     /**
-     * The versions of the rules for applying a command; all replicas must use the same. Version 2
-     * applies to commands that the leader has flagged for it. Version 9 applies to all entries
-     * after the one that raises the cluster to version 9.
+     * The versions of the rules for applying a command. All replicas must apply a command by the
+     * same rules. Version 2 is used for commands on which the leader has set a flag. Version 9 is
+     * used for all entries after the one that raises the cluster version to 9.
      */
     public enum ApplyRules {
         OF_VERSION_1,
@@ -74,8 +77,9 @@ public final class ClusterVersion {
          */
         OF_VERSION_2,
         /**
-         * The rules since cluster version 9. Full lease and client tables still admit users who own
-         * few entries. A transaction may overwrite or delete more bytes than it may return.
+         * The rules since cluster version 9. When the limit on leases or registered clients is
+         * reached, a user who owns few of them can still add more. A transaction may overwrite or
+         * delete more bytes than the limit on its response.
          */
         OF_VERSION_9
     }

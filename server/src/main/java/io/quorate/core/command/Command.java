@@ -38,8 +38,9 @@ public sealed interface Command {
      * Stores a value under a key.
      *
      * @param lease the lease to attach the key to; 0 for none
-     * @param ttlNanos the key's time to live in log time, or 0 for no limit. Another put restarts
-     *     it. The state machine implements it with a private lease for the key
+     * @param ttlNanos the key's time to live by the group's replicated clock, or 0 for no limit.
+     *     Another put restarts the time. The state machine implements it with a private lease for
+     *     the key
      */
     record Put(int keyspace, Bytes key, Bytes value, long lease, long ttlNanos, Previous previous)
             implements Change {
@@ -54,7 +55,7 @@ public sealed interface Command {
             this(keyspace, key, value, 0, previous);
         }
 
-        /** A put without a lease that does not ask for the previous version. */
+        /** A put that has no lease and does not ask for the key's previous version. */
         public Put(int keyspace, Bytes key, Bytes value) {
             this(keyspace, key, value, Previous.LEFT_OUT);
         }
@@ -93,8 +94,9 @@ public sealed interface Command {
     record MultiTxn(List<TxnPart> parts) implements Write {
 
         /**
-         * The other groups in which this transaction writes; none if the given part only reads. A
-         * backup is consistent only if it has the transaction's writes in all groups or in none.
+         * The groups that this transaction writes in, except the group of {@code part}; empty if
+         * {@code part} only reads. Used to check that a backup has the transaction's writes in all
+         * groups or in none.
          */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
@@ -112,17 +114,19 @@ public sealed interface Command {
     sealed interface TxnStep extends Internal {}
 
     /**
-     * Makes a participant vote. If it votes yes, it locks the keys of its part.
+     * Asks a group to vote in a two-phase commit. If it votes yes, it locks the keys of its part.
      *
      * @param caller the user whose permissions are checked for the part
-     * @param writers see {@link MultiTxn#writersBeside}
+     * @param writers the other groups that the transaction writes in; see {@link
+     *     MultiTxn#writersBeside}
      */
     record Prepare(TxnId id, Caller caller, TxnPart part, List<GroupId> writers)
             implements TxnStep {}
 
     /**
-     * Records the coordinator's decision, and applies or drops the coordinator's own part. Only the
-     * first decision counts.
+     * Records whether a cross-group transaction commits or aborts, in the log of its coordinator
+     * group. Also applies or drops that group's own part of the transaction. Only the first
+     * decision counts.
      */
     record Decide(TxnId id, Decision decision) implements TxnStep {}
 
@@ -137,8 +141,9 @@ public sealed interface Command {
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
     /**
-     * Makes a participant forget the transactions that their coordinator has closed. If one of them
-     * still holds locks here, it was aborted, and its locks are released.
+     * Makes a participant in two-phase commit forget the transactions that their coordinator has
+     * finished. If one of them still holds locks in this participant, it was aborted, and its locks
+     * are released.
      */
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
@@ -155,13 +160,13 @@ public sealed interface Command {
     enum Order {
         /** In the order of their sequence numbers, without gaps. */
         BY_SEQUENCE,
-        /** In the order in which they reach the log. */
+        /** Writes take effect in the order in which they reach the log. */
         ANY
     }
 
     record KeepAliveClient(long client) implements Command {}
 
-    /** Removes a client from the table, with all its cached outcomes. */
+    /** Ends a client's registration for exactly-once writes, and drops its cached outcomes. */
     record UnregisterClient(long client) implements Command {}
 
     /**
@@ -254,8 +259,8 @@ public sealed interface Command {
     record RaiseVersion(int version) implements Internal {}
 
     /**
-     * Compares the state hashes that the members reported for an earlier log entry. It also marks
-     * the point at which they take the hashes for the next comparison.
+     * Compares the state hashes that the members reported for an earlier log entry. Each member
+     * also takes its hash for the next comparison when it applies this command.
      */
     record CompareDigests(DigestReports reports) implements Internal {}
 
@@ -267,16 +272,20 @@ public sealed interface Command {
     record KeepState(NodeId member) implements Internal {}
 
     /**
-     * A user's command, which is authorized when its entry is applied. Like all commands about
-     * users, it exists from {@link ClusterVersion#WITH_USERS} on.
+     * A command with the user who sent it. The user's permissions are checked when the entry is
+     * applied. Like all commands about users, it needs cluster version {@link
+     * ClusterVersion#WITH_USERS} or later.
      */
     record By(Caller caller, Purpose purpose, Command command) implements Command {}
 
     /** What a user's command is for, which determines the permissions that it requires. */
     enum Purpose {
-        /** The user has asked for this command. */
+        /** The user sent this command; no member built it on the user's behalf. */
         DIRECT,
-        /** A member built this command to join, update or leave a lock's queue for the user. */
+        /**
+         * A member built this command on the user's behalf, to add, update or remove the user's
+         * entry in the queue for a lock.
+         */
         LOCK
     }
 

@@ -65,7 +65,7 @@ public final class CommandCodec {
 
     private static final int NO_FLAGS = 0;
 
-    /** A flag of any command: it is applied by {@link ApplyRules#OF_VERSION_2}. */
+    /** A flag that any command may have: apply it by the rules {@link ApplyRules#OF_VERSION_2}. */
     static final int BY_RULES_OF_VERSION_2 = 128;
 
     private static final int FLAGS_AT = 2;
@@ -82,16 +82,22 @@ public final class CommandCodec {
     private static final int BYTES_MAX = 2;
     private static final int VALUE_BYTES_MAX = 4;
 
-    /** A flag of a user's command: the wrapped command depends on log time. */
+    /**
+     * A flag of a command that wraps another with its user's identity: the inner command depends on
+     * the clock that the log replicates.
+     */
     private static final int TIMED = 1;
 
-    /** A flag of a user's command: it is for a lock. */
+    /** A flag of a user's command: a member built it to join, update or leave a lock's queue. */
     private static final int FOR_LOCK = 2;
 
     /** A flag of a user's command: it is a bulk delete. */
     private static final int IN_BULK = 4;
 
-    /** A flag of a {@code By} or {@code Once} command: it wraps a transaction across groups. */
+    /**
+     * A flag of a command that wraps another ({@code By} or {@code Once}): the wrapped command is a
+     * cross-group transaction.
+     */
     private static final int ACROSS_GROUPS = 8;
 
     private CommandCodec() {}
@@ -156,7 +162,10 @@ public final class CommandCodec {
         return to.done();
     }
 
-    /** Encodes a command with its user. Users came after cluster version 2, so its flag is set. */
+    /**
+     * Encodes a command together with its user. It always sets the flag for the apply rules of
+     * cluster version 2, because every cluster that has users is past that version.
+     */
     private static void write(RowWriter to, Command.By by) {
         Bytes command = encode(by.command());
         int flags =
@@ -328,7 +337,7 @@ public final class CommandCodec {
         throw new InvariantViolation("a client's command is no change: " + bytes);
     }
 
-    /** The rules by which an encoded command is applied. */
+    /** Which cluster version's rules the state machine must use to apply this encoded command. */
     public static ApplyRules rules(Bytes command) {
         return command.size() <= FLAGS_AT || (command.at(FLAGS_AT) & BY_RULES_OF_VERSION_2) == 0
                 ? ApplyRules.OF_VERSION_1
@@ -342,7 +351,10 @@ public final class CommandCodec {
                 || (command.size() > FLAGS_AT && OperationCodec.hasRanges(command.at(1)));
     }
 
-    /** Flags an encoded command to be applied by the newest rules that the cluster supports. */
+    /**
+     * From cluster version 2 on, sets a flag in an encoded command, so that all replicas apply it
+     * with the semantics of version 2 instead of version 1.
+     */
     public static Bytes byRulesOf(int clusterVersion, Bytes command) {
         if (clusterVersion < 2) return command;
         byte[] flagged = command.toArray();
@@ -410,7 +422,10 @@ public final class CommandCodec {
         return skipsRevisions(reader.rest());
     }
 
-    /** Whether an encoded command exists only from {@link ClusterVersion#WITH_USERS} on. */
+    /**
+     * Whether an encoded command requires cluster version {@link ClusterVersion#WITH_USERS} or
+     * later.
+     */
     public static boolean needsUsers(Bytes command) {
         return command.size() > 1 && command.at(1) >= BY && command.at(1) <= SET_RIGHTS;
     }

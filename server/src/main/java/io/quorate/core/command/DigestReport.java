@@ -21,8 +21,9 @@ public record DigestReport(NodeId node, Weight weight, Result result) {
         /**
          * The member has found rows that differ from what it wrote.
          *
-         * @param expected the digest that the member maintained while it applied entries, which its
-         *     state should have; in the log from {@link ClusterVersion} 2 on
+         * @param expected the digest that the member's state should have, which the member kept up
+         *     to date as it applied entries. Log entries include it only since {@link
+         *     ClusterVersion} 2
          */
         record Corrupt(Optional<Computed> expected) implements Result {
 

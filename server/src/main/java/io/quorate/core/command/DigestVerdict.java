@@ -30,8 +30,8 @@ public sealed interface DigestVerdict {
     record Corrupt(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) implements DigestVerdict {}
 
     /**
-     * The states differ, or differed when all members last reported, and no majority agrees on one.
-     * So nobody can tell which state is right.
+     * The members' states differ, and no majority agrees on one, so nobody can tell which is right.
+     * The difference may date from the last check in which all members reported their digests.
      */
     record Diverged() implements DigestVerdict {}
 
@@ -58,11 +58,12 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Derives the verdict from the reports. A member with corrupt rows still counts toward a
-     * majority with the digest that it computed while applying entries. Its state is never copied.
+     * Derives the verdict from the members' digest reports. A member with corrupt rows still counts
+     * toward a majority, using the digest that it computed while applying entries. But its state is
+     * never copied to another member.
      *
-     * <p>A known divergence lasts until a majority is known to agree. It does not end because a
-     * differing member stops reporting.
+     * <p>Once the states are known to have diverged, that verdict stays until a majority is known
+     * to agree, even if a differing member stops reporting.
      *
      * @param wereDiverged whether the last verdict was {@link Diverged}
      */
@@ -104,7 +105,10 @@ public sealed interface DigestVerdict {
                 : result;
     }
 
-    /** Whether most voters report the same digest, counting corrupt ones' expected digests. */
+    /**
+     * Whether a majority of voters report the same digest. A voter that reports corruption counts
+     * with the digest that its state should have.
+     */
     private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()
                 .anyMatch(

@@ -8,7 +8,7 @@ public record KeyVersion(Bytes key, Version version) {
     /** The bytes that a pair adds to a page's size, beyond its key and value. */
     public static final int OVERHEAD_BYTES = 32;
 
-    /** What the pair counts towards a page's size, in bytes. */
+    /** The bytes that this key and its version add to the size of a page of results. */
     public int bytes() {
         return OVERHEAD_BYTES + key.size() + version.value().size();
     }

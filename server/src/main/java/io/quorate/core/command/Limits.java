@@ -73,14 +73,15 @@ public final class Limits {
     public static final int TXN_ENDED_BYTES_MAX = 16 << 20;
 
     /**
-     * How many stored bytes one log entry may read, from cluster version 2 on. A slow disk reads
-     * that in tenths of a second. Changing the limit would make replicas diverge.
+     * How many stored bytes a replica may read to apply one log entry, from cluster version 2 on. A
+     * slow disk reads that in tenths of a second. Changing the limit would make replicas diverge.
      */
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
 
     /**
-     * How many bytes of keys one entry may remove, from cluster version 2 on. Each key is in up to
-     * four rows of the batch. Changing the limit would make replicas diverge.
+     * How many bytes of keys one log entry may delete, from cluster version 2 on. Deleting a key
+     * puts it in up to four rows of the store's write batch. Changing the limit would make replicas
+     * of different releases diverge.
      */
     public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
 
@@ -117,15 +118,15 @@ public final class Limits {
     public static final int LEASES_MAX = 100_000;
 
     /**
-     * How many leases, and how many clients, are admitted beyond the normal limit for users who own
-     * few. Changing it would make replicas diverge.
+     * Extra room beyond the normal limits on leases and on registered clients: this many of each.
+     * Only users who own few may use it. Changing the number would make replicas diverge.
      */
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
-     * The highest revision that {@code SkipRevisions} may jump to. A restore or failover adds more
-     * than this to the revision, so it never reuses a revision even if such a jump was lost.
-     * Changing the limit would make replicas diverge.
+     * The highest revision that {@code SkipRevisions} may jump to. A restore or failover raises the
+     * revision by more than this. So no revision is reused, even if the restored state lacks an
+     * earlier jump. Changing the limit would make replicas diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 
@@ -142,12 +143,15 @@ public final class Limits {
     public static final int REMOVED_KEYS_MAX = 1_000;
 
     /**
-     * How many due leases and attached keys one entry expires. That takes some tens of
-     * milliseconds. Changing the limit would make replicas diverge.
+     * The most leases and attached keys that expire when one log entry is applied. Expiring this
+     * many takes some tens of milliseconds. Changing the limit would make replicas diverge.
      */
     public static final int EXPIRED_KEYS_MAX = 2_000;
 
-    /** How many unacknowledged changes a client may have. Their outcomes are cached. */
+    /**
+     * How many exactly-once writes a client may have whose responses it has not yet confirmed.
+     * Their outcomes are cached for retries.
+     */
     public static final int UNANSWERED_MAX = 1_024;
 
     /** The largest outcome that is cached, in its encoded form, in bytes. */
@@ -155,10 +159,14 @@ public final class Limits {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** The shortest time to live of a lease, and of a client. */
+    /**
+     * The shortest time to live of a lease, and of a client's registration for exactly-once writes.
+     */
     public static final long TTL_NANOS_MIN = NANOS_PER_SECOND;
 
-    /** The longest time to live of a key, and of a client. */
+    /**
+     * The longest time to live of a key, and of a client's registration for exactly-once writes.
+     */
     public static final long TTL_NANOS_MAX = 30 * 24 * 3_600 * NANOS_PER_SECOND;
 
     /** The longest time to live of a lease, as in etcd: about 285 years. */
@@ -264,7 +272,10 @@ public final class Limits {
         return whyInvalidTtl(put.ttlNanos(), TTL_NANOS_MAX);
     }
 
-    /** Checks a lease id from a client. Higher ids are the private leases of keys with a TTL. */
+    /**
+     * Checks a lease id from a client. Ids from 2^62 up are reserved for the internal leases that
+     * expire keys with a TTL.
+     */
     private static Optional<String> whyInvalidClientLease(long lease) {
         return lease < 0 || lease > LEASE_ID_MAX
                 ? Optional.of("the id of a lease that clients use is less than 2^62")

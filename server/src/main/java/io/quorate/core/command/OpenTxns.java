@@ -20,7 +20,10 @@ public record OpenTxns(long through, SortedSet<Long> open) {
     /** The initial value: no transaction is known to be closed. */
     public static final OpenTxns UNKNOWN = new OpenTxns(0, Collections.emptySortedSet());
 
-    /** All transactions are closed, as when the coordinator's group no longer exists. */
+    /**
+     * The value that marks all transactions as closed. Used, for example, when their coordinating
+     * group no longer exists.
+     */
     public static final OpenTxns NONE = new OpenTxns(Long.MAX_VALUE, Collections.emptySortedSet());
 
     public boolean isClosed(long number) {

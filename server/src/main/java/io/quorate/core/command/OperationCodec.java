@@ -29,12 +29,14 @@ final class OperationCodec {
     /** A flag of puts: the fields start with a lease id. */
     private static final int LEASE = 2;
 
-    /** A flag of top-level puts, deletes and transactions: the fields start with a fence. */
+    /**
+     * A flag of top-level puts, deletes and transactions: the fields start with a fencing token.
+     */
     private static final int FENCE = 4;
 
     /**
      * On a put, this flag means that the fields start with a time to live. On a transaction, it
-     * means that a put inside has one, which can then be seen without decoding.
+     * means that one of its puts has a time to live, so a reader need not decode it to find out.
      */
     private static final int TTL = 8;
 
@@ -92,7 +94,9 @@ final class OperationCodec {
         return ttlPuts(txn) > 0;
     }
 
-    /** The most keys with a time to live that an operation may put. */
+    /**
+     * An upper bound on how many puts with a TTL the operation runs, whichever branches it takes.
+     */
     static int ttlPuts(Operation operation) {
         return switch (operation) {
             case Command.Put put -> put.ttlNanos() == 0 ? 0 : 1;
@@ -112,7 +116,7 @@ final class OperationCodec {
         return kind == DELETE_RANGE || kind == TXN;
     }
 
-    /** Whether a change with these flags depends on the time of the log. */
+    /** Whether these flags mark a change with a TTL, which depends on the replicated clock. */
     static boolean hasTtl(int flags) {
         return (flags & TTL) != 0;
     }

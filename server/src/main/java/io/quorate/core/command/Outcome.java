@@ -8,7 +8,10 @@ import java.util.Optional;
 /** The result of an applied entry. It is the same on every replica. */
 public sealed interface Outcome {
 
-    /** A put took effect. It has the replaced version if there was one and it was asked for. */
+    /**
+     * A put took effect. {@code previous} is the version that it replaced, if the key existed and
+     * the request asked for that version.
+     */
     record Put(long revision, Optional<Version> previous) implements Outcome {
 
         /** A put without a previous version. */
@@ -27,7 +30,7 @@ public sealed interface Outcome {
      */
     record Deleted(long revision, long count, List<KeyVersion> previous) implements Outcome {
 
-        /** A delete without previous versions. */
+        /** The outcome of a delete that does not return the deleted keys' previous versions. */
         public Deleted(long revision, long count) {
             this(revision, count, List.of());
         }

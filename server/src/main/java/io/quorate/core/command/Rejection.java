@@ -63,13 +63,16 @@ public sealed interface Rejection {
     /** There is no such client: it was never registered, or has expired, or was unregistered. */
     record UnknownClient(long client) implements Rejection {}
 
-    /** A client with in-order writes sent a later sequence number before {@code next}. */
+    /** The client's writes must apply in order, but it skipped the sequence number {@code next}. */
     record SequenceSkipped(long next) implements Rejection {}
 
     /** The client already used this sequence for another change. */
     record SequenceReused(long sequence) implements Rejection {}
 
-    /** The client has acknowledged all responses below {@code lowest}, so they are dropped. */
+    /**
+     * The retried write's response is no longer cached, because the client has acknowledged all
+     * responses with sequence numbers below {@code lowest}.
+     */
     record AlreadyAcknowledged(long lowest) implements Rejection {}
 
     /** The change already took effect, but its response was too large to cache. */
@@ -82,8 +85,8 @@ public sealed interface Rejection {
     record TooManyClients(int max) implements Rejection {}
 
     /**
-     * A rejection about users or permissions. A retry is checked afresh, unless the rejection was a
-     * participant's vote in two-phase commit, which is cached.
+     * A rejection about users or permissions. It is not cached, so a retry is checked again. The
+     * exception is a rejection that was a participant's vote in two-phase commit.
      */
     sealed interface OfUsers extends Rejection {}
 

@@ -144,8 +144,8 @@ public final class RequiredPermissions {
     }
 
     /**
-     * The lease ids that a lock operation attaches to keys or compares. They must belong to the
-     * caller, like the lease of any put.
+     * The ids of the leases that a lock operation uses in its puts and compares. These leases must
+     * belong to the caller, like the lease of any put.
      */
     public static LongStream leasesOfLock(Operation operation) {
         return switch (operation) {

@@ -25,10 +25,11 @@ public sealed interface Route {
         private static final int KIND = 1;
 
         /**
-         * The initial members with which a node starts the group; none if the node must wait to be
+         * The initial members with which a node starts this group; none if the node must wait to be
          * added.
          *
-         * @param ofCluster the node's initial members of group 1
+         * @param ofCluster the cluster's initial members as the node knows them; used if this group
+         *     lists no founders of its own
          */
         public Members firstMembers(NodeId node, Members ofCluster) {
             Members first = founders.isEmpty() ? ofCluster : founders;

@@ -147,7 +147,10 @@ final class TxnLimits {
         private final Set<Keys.One> deleted = new LinkedHashSet<>();
         private final List<Keys.Range> deletedRanges = new ArrayList<>();
 
-        /** Records the keys of a transaction, and finds one that a branch changes twice. */
+        /**
+         * Adds the keys that a transaction changes to this set. Returns a key that would be changed
+         * twice in one execution, if there is one.
+         */
         Optional<Bytes> findDuplicate(Command.Txn txn) {
             var success = new ChangedKeys();
             Optional<Bytes> found = success.findDuplicate(txn.success());

@@ -31,7 +31,10 @@ public record Directory(
     /** The most groups and rings: what a node can hold with default memory and file limits. */
     public static final int LOCATIONS_MAX = 100;
 
-    /** How many group numbers a new epoch skips, because lost writes may have assigned them. */
+    /**
+     * How many group numbers are skipped after a restore or disaster failover, because writes that
+     * were lost in it may have assigned them.
+     */
     private static final int RESTORE_JUMP = 1_000;
 
     /** The directory of a cluster with group 1 alone. */
@@ -89,8 +92,9 @@ public record Directory(
     }
 
     /**
-     * This directory with new limits for a quorum keyspace and, if given, the quorums and replicas
-     * that its ring should change to.
+     * A copy of this directory in which a quorum keyspace has new limits.
+     *
+     * @param target if present, the quorums and replicas that the keyspace should change to
      */
     public Directory altered(Keyspace keyspace, Optional<Ring.Target> target) {
         return changing(
@@ -114,7 +118,10 @@ public record Directory(
                 : new Directory(version + 1, last, locations, others, sites);
     }
 
-    /** This directory with the given sites; unchanged unless they are the next version. */
+    /**
+     * A copy of this directory with the given sites. Returns it unchanged unless the version of
+     * {@code next} is exactly one higher than that of the current sites.
+     */
     public Directory withSites(Sites next) {
         return next.version() == sites.version() + 1
                 ? new Directory(version + 1, last, locations, zones, next)
@@ -122,10 +129,10 @@ public record Directory(
     }
 
     /**
-     * The epoch in which a group was created. A member that joins later must start the group in the
-     * same epoch.
+     * The epoch in which a group was created; epochs count restores and disaster failovers. A
+     * member that joins later must start the group in the same epoch.
      *
-     * @param epoch the epoch of group 1 that goes with this directory
+     * @param epoch the epoch of the state of group 1 from which this directory was read
      */
     public long firstEpoch(Route.InGroup route, long epoch) {
         return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));
@@ -143,8 +150,9 @@ public record Directory(
     }
 
     /**
-     * Gives an empty replica set to each quorum keyspace that has no complete replica among these
-     * members. Keeps the directory's version, which {@link #inNextEpoch} has just raised.
+     * A copy in which each quorum keyspace restarts empty, on new replicas, if none of these
+     * members has all its data. The directory's version stays the same, because {@link
+     * #inNextEpoch} has just raised it.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);
@@ -162,8 +170,8 @@ public record Directory(
     }
 
     /**
-     * The keyspace directory for a cluster restored from a backup. A new member with an old
-     * member's id inherits that member's zone until it reports its own.
+     * The keyspace directory for a cluster restored from a backup. The zones are kept: a new member
+     * that reuses an old member's id has the old zone until it reports its own.
      */
     public Directory restored(long clusterId) {
         var restored = locations.stream().map(location -> location.restored(clusterId)).toList();

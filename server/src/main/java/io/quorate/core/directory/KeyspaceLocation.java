@@ -30,7 +30,7 @@ import java.util.TreeSet;
  */
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
-    /** The same location in a restored cluster, which has other members. */
+    /** This location in a cluster restored from a backup, without the old cluster's members. */
     KeyspaceLocation restored(long clusterId) {
         return switch (route) {
             case Route.InGroup old ->

@@ -29,11 +29,11 @@ public final class MembershipSync {
     private MembershipSync() {}
 
     /**
-     * The changes that a group could take next, the best first; none if it needs none. An engine
-     * may refuse one and take a later one: a group with dead voters may have to remove them before
-     * it can add anybody.
+     * The changes that would bring a group's membership closer to the cluster's, the best first;
+     * none if they match. The consensus engine may refuse one and accept a later one: a group with
+     * dead voters may have to remove them before it can add anybody.
      *
-     * @param cluster a committed membership of group 1
+     * @param cluster the cluster's membership, as committed in group 1
      */
     public static List<MembershipChange> steps(Members group, Members cluster) {
         TargetMembership target = group.target();

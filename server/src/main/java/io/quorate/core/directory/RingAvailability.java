@@ -45,10 +45,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * Whether a membership change is safe for the keyspace: enough replicas for R and W must serve
-     * once the new ones have joined. If too few serve already, any change that leaves no fewer is
-     * safe, so that repairs are possible. Removing W replicas that are down may lose acknowledged
-     * writes and is unsafe; with W=1 it only causes a warning.
+     * Whether a membership change is safe for the keyspace. It is safe if enough replicas for R and
+     * W will be serving once the new replicas have joined. If too few are serving now, it is enough
+     * that their number does not drop, so that repairs are possible. Removing W replicas that are
+     * down is unsafe, because it may lose acknowledged writes; with W=1 that only causes a warning.
      *
      * @param cluster group 1's members before the change
      */
@@ -64,14 +64,15 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
                     "is being altered to need "
                             + neededInTheEnd
                             + " replicas; too few voters would be left");
-        // Count voters that are being added as up: they vote only once they have caught up.
+        // Assume that new voters are up, because they become voters only once they have caught up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
         present.addAll(up);
         Ring next = ring.after(new RingChange.Follow(), voters, zones);
         int after = servingInTheEnd(next, present);
         SortedSet<NodeId> lost = lostWith(next, cluster);
         String loss = remark("it loses the writes that only these have", lost);
-        // W=1 promises nothing once a disk is lost, so warn instead of refusing.
+        // With W=1, losing one disk may lose writes anyway. So only warn about lost writes, instead
+        // of refusing the membership change.
         boolean keepsWrites = lost.isEmpty() || ring.settings().w() == 1;
         if (after >= needed())
             return new AvailabilityImpact(keepsWrites, count(after) + pause(next) + loss);
@@ -87,8 +88,9 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * How many replicas serve after the change. A new replica can join only if all other replicas
-     * are up. If no replica serves now, the leaving replicas must be up too.
+     * How many of the ring's replicas will serve once it has become {@code next}. New replicas
+     * count only if they can join, which needs all replicas of {@code next} to be up. If no replica
+     * serves now, joining also needs the leaving replicas to be up.
      */
     private int servingInTheEnd(Ring next, Set<NodeId> present) {
         boolean canJoin =
@@ -104,10 +106,12 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * The replicas that are down and being removed, if acknowledged writes may exist only on them:
-     * that is, if W or more copies are missing. Copies removed earlier count as missing until their
-     * replacements have joined. Empty if no other replica has data, even one that is down or out of
-     * space, because the removal then waits for these replicas.
+     * The replicas whose removal may lose acknowledged writes: those that are down and being
+     * removed, if W or more copies would then be missing. A copy removed earlier counts as missing
+     * until its replacement has joined.
+     *
+     * <p>Empty if no remaining replica may have data, counting those that are down or out of space.
+     * The removal then waits for the leaving replicas to return, so it loses nothing.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

@@ -1,7 +1,8 @@
 /**
- * The locations of keyspaces outside group 1, and the pure rules by which their groups follow the
- * cluster's membership and balance their leaders. Group 1's state holds the directory, and its
- * members are the cluster's nodes. This package must not know that state, nor any engine.
+ * The directory says which group holds each keyspace that is not in group 1. This package also has
+ * the side-effect-free rules by which those groups follow the cluster's membership and balance
+ * their leaders. Group 1 stores the directory, and its members are the cluster's nodes. This
+ * package must not depend on group 1's state machine, nor on any consensus engine.
  *
  * <p>Start reading at {@link io.quorate.core.directory.Directory}.
  */

@@ -23,7 +23,10 @@ import java.util.function.Predicate;
  */
 final class ClockExchange {
 
-    /** The delay before an exchange that does not wait for the next tick. It limits their rate. */
+    /**
+     * The delay before clock reports are exchanged early, ahead of the next tick. It limits the
+     * rate of such exchanges.
+     */
     private static final long EARLY_EXCHANGE_NANOS = 20_000_000;
 
     private final RingContext ctx;
@@ -39,8 +42,9 @@ final class ClockExchange {
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For how many ticks (seconds) each member has left this member's reports unanswered. A pause
-     * of this process counts as one tick. Counting stops while a new ring version is not on disk.
+     * For how many ticks (seconds) each member has not answered this member's version vector
+     * reports. A pause of this process counts as one tick. While a new replica set is not on disk
+     * yet, no reports are sent and no ticks are counted.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 
@@ -58,7 +62,9 @@ final class ClockExchange {
         return reportOf(member).map(ClockReport::seen).orElse(DotSet.NONE);
     }
 
-    /** The writes that can be pulled from a member without a full sync, by its last report. */
+    /**
+     * The writes that a member can send without a full sync, according to its last clock report.
+     */
     DotSet offeredBy(NodeId member) {
         return reportOf(member).map(its -> its.seen().without(its.unlisted())).orElse(DotSet.NONE);
     }
@@ -86,8 +92,9 @@ final class ClockExchange {
     }
 
     /**
-     * Sends this replica's version vector to each peer that may differ from it, and to the {@code
-     * witnesses}: further members from which a background task needs an answer.
+     * Sends this replica's version vector to each peer that may have a different one.
+     *
+     * @param witnesses further members to send it to, because a background task needs their answer
      */
     void tick(List<NodeId> witnesses) {
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
@@ -135,7 +142,7 @@ final class ClockExchange {
         return now.covers(earlier) ? now : earlier;
     }
 
-    /** Forgets the writes that a peer reported earlier, because it is rebuilding its rows. */
+    /** Forgets which writes a peer reported having, because the peer is rebuilding its data. */
     void onPeerJoining(NodeId peer) {
         reportedDots.remove(peer);
     }

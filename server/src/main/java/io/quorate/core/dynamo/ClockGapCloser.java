@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  */
 final class ClockGapCloser {
 
-    /** The seconds to wait before closing a gap: longer than any request can hold a write. */
+    /**
+     * The seconds to wait before marking a gap of unused write ids as seen. Longer than any write
+     * can stay in flight in a request.
+     */
     private static final int QUIET_TICKS = 6;
 
     private final RingContext ctx;

@@ -19,8 +19,8 @@ final class Counters {
     private Counters() {}
 
     /**
-     * Sums a counter's subtotals, given in order of write id. Of several subtotals that the same
-     * replica process wrote, only the latest counts.
+     * Sums a counter's subtotals, which must be sorted by write id. Each replica keeps a running
+     * subtotal from one restart to the next, so only the latest subtotal of each such run counts.
      */
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
@@ -47,10 +47,10 @@ final class Counters {
     }
 
     /**
-     * The write ids of the counter subtotals that an increment merges into its new subtotal. To
-     * keep rows small, it also merges the subtotals from before this replica's restart and those of
-     * removed replicas, once all their writes have arrived. To avoid double counting, only the
-     * replica with the lowest slot number merges those of removed replicas.
+     * The write ids of the counter subtotals that an increment merges into its own. To keep rows
+     * small, they include this replica's subtotals from before its restart and those of removed
+     * replicas, once all their writes have arrived. Only the remaining replica with the lowest slot
+     * number merges those of removed replicas, so that nothing is counted twice.
      *
      * @param seen the version vector of the increment's coordinator
      */

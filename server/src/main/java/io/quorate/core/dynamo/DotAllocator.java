@@ -45,9 +45,9 @@ final class DotAllocator {
     }
 
     /**
-     * Whether this write id cannot be issued again after a crash. That holds if a restart would
-     * pick a higher incarnation number, which comes from the wall clock and the ids on disk: either
-     * the clock has moved on, or an id of the current incarnation is on disk.
+     * Whether this write id cannot be issued again after a crash. Each id contains an incarnation
+     * number, which a restart derives from the wall clock and the ids on disk. The next number is
+     * sure to be higher if the clock has moved on, or if an id with the current number is on disk.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()

@@ -73,7 +73,10 @@ final class ExpirySweeper {
         ctx.forAPage(page.stream().takeWhile(it -> it.millis() <= due).toList(), this::expire);
     }
 
-    /** Expires a row's values, or drops an index entry that a corrupt row left behind. */
+    /**
+     * Expires the values of the row that an entry of the expiry index names. If the entry does not
+     * match the row, as after corruption, only drops the entry.
+     */
     private void expire(Expiry entry) {
         if (refused.isPresent()) return;
         Bytes key = entry.key();

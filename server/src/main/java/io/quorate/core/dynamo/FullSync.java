@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Full anti-entropy (a "walk" in messages and metrics). Merges every key with one peer in key
- * order, including keys that the peer lacks. At the end, it adds the version vector that the peer
- * had at the start to this replica's. Rows are merged, never overwritten, because this replica may
- * have the only copy of a write.
+ * Full anti-entropy with one peer, called a "walk" in messages and metrics. It merges the rows of
+ * all keys in key order, including keys that the peer lacks. At the end, it merges the version
+ * vector that the peer had at the start into this replica's version vector. Rows are never
+ * overwritten, because this replica may have the only copy of a write.
  */
 final class FullSync {
 

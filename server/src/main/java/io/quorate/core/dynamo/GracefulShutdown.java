@@ -9,9 +9,9 @@ import io.quorate.core.NodeId;
 final class GracefulShutdown {
 
     /**
-     * How long a stopping replica waits for forwarded writes after its last response to a member.
-     * {@link WriteForwarder} assumes for 100 ms after a response that the replica is up. The other
-     * 400 ms allow for a slow network.
+     * How long a stopping replica keeps waiting for forwarded writes after it last responded to a
+     * member. For 100 ms after a response, that member's {@link WriteForwarder} assumes that this
+     * replica is up, and may send it writes. The other 400 ms allow for a slow network.
      */
     private static final long LINGER_NANOS = 500_000_000;
 
@@ -48,7 +48,10 @@ final class GracefulShutdown {
         openWrites--;
     }
 
-    /** Notes that a member was sent a response, after which it may forward writes here. */
+    /**
+     * Records that this replica has answered a member. That member now assumes the replica is up
+     * and may forward writes to it, so a shutdown must wait a little for them.
+     */
     void onResponseSent(NodeId member) {
         if (member.equals(ctx.self)) return;
         hasResponded = true;

@@ -22,7 +22,7 @@ final class HintReplay {
     private final RingContext ctx;
     private final DeltaSync deltaSync;
 
-    /** A timer that is set while a member's hints are being fetched. */
+    /** A timer that is set while this replica fetches the hinted writes that a peer kept for it. */
     private final Timers.Timer busy;
 
     HintReplay(RingContext ctx, DeltaSync deltaSync) {

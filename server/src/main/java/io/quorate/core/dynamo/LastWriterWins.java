@@ -10,10 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). The winner is picked at
- * read time, and merges keep all values. Otherwise, if timestamps contradict causal order, two
- * replicas could each drop the other's value. Values older than a delete are dropped at once, or
- * they would reappear when its tombstone is removed.
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Merges keep all
+ * concurrent values, and the winner is picked at read time. If merges picked it, and timestamps
+ * contradicted causal order, two replicas could each drop the other's value. Only values older than
+ * a delete are dropped at once, or they would reappear when the delete's tombstone is removed.
  */
 final class LastWriterWins {
 

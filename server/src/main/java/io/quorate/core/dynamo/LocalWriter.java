@@ -30,12 +30,15 @@ final class LocalWriter {
     private static final int SIBLINGS_MAX = 16;
 
     /**
-     * The most concurrent values of a key, for writes that carry a causal context. Each replica may
-     * write an equal part. The limit leaves room in the row for 128 tombstones.
+     * The most concurrent values (siblings) of a key, for writes that carry a causal context. With
+     * N replicas, each may write 1/N of them. The limit leaves room in the row for 128 tombstones.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
-    /** Added to each replica's byte budget for a key, so that a value of the full size fits. */
+    /**
+     * Each replica may write 1/N of the bytes allowed for a key's concurrent values. This margin is
+     * added to that share, so that a value of the maximum size fits.
+     */
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
     /**
@@ -59,7 +62,10 @@ final class LocalWriter {
 
     record Rejected(RingReply.Refused why) implements Result {}
 
-    /** A new value or tombstone, and what it replaces beyond the client's causal context. */
+    /**
+     * A new value or tombstone. {@code replaced} lists the versions that it overwrites besides
+     * those in the client's causal context.
+     */
     private record Change(Sibling sibling, DotSet replaced, Runnable whenWritten) {
         Change(Sibling sibling, DotSet replaced) {
             this(sibling, replaced, () -> {});
@@ -80,7 +86,8 @@ final class LocalWriter {
         if (next.isEmpty()) return new Rejected(RingRefusals.SIBLINGS_FULL);
         Dot dot = next.get();
         Row before = ctx.merger.row(write.key());
-        // If a context already covers the new dot, the merge would drop the write as superseded.
+        // Refuse the write if a causal context already covers its new id (dot): the merge would
+        // drop it as overwritten.
         if (before.context().covers(dot) || write.observed().context().covers(dot))
             return new Rejected(RingRefusals.FOREIGN_CONTEXT);
         Change change = change(write, dot, before);
@@ -137,8 +144,8 @@ final class LocalWriter {
     }
 
     /**
-     * For a counter delete: keeps in this replica's subtotal only the increments that are
-     * concurrent with the delete. Empty if no such step is needed, or they are not known.
+     * When a counter is deleted, reduces this replica's subtotal to the increments that the delete
+     * has not seen. Empty if that is not needed, or if those increments are not known.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -165,8 +172,9 @@ final class LocalWriter {
     }
 
     /**
-     * Builds the tombstone for a key's expired values. Under last-writer-wins it is timestamped
-     * just before the last expired write, so no older value reappears and no newer one is lost.
+     * Builds the tombstone for a key's expired values. Under last-writer-wins, its timestamp is
+     * just below that of the newest expired write, so no older value reappears and no newer one is
+     * lost.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));
@@ -211,7 +219,8 @@ final class LocalWriter {
 
     /**
      * The versions that a write replaces even if its client has not read them. Under
-     * last-writer-wins that is all of them; otherwise only the tombstones, if there are many.
+     * last-writer-wins, that is all versions. Otherwise it is the key's tombstones once they reach
+     * the sibling limit, and none before.
      */
     private DotSet implied(Row row) {
         if (LastWriterWins.appliesTo(ctx.ring())) return row.dots();

@@ -22,7 +22,8 @@ record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**
      * Merges a row that a peer sent, and acknowledges it once it is on disk. A replica that is
-     * still catching up sends no acknowledgement, unless it was added to increase N.
+     * still catching up does not count toward W, so it sends no acknowledgement. The exception is
+     * an extra replica that was added to increase N.
      */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;

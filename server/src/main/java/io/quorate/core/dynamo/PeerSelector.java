@@ -55,7 +55,8 @@ final class PeerSelector {
 
     /**
      * The given nodes without those known to be down, in the order in which to ask them: this
-     * member first, suspects last. Each member starts at another node, to spread the load.
+     * member first, suspected ones last. Each member rotates the list differently, to spread the
+     * load.
      */
     List<NodeId> alive(List<NodeId> nodes) {
         List<NodeId> alive = new ArrayList<>(nodes);

@@ -42,7 +42,10 @@ final class ReadRepairer {
     private DotSet seen = DotSet.NONE;
     private boolean isConfirmed = true;
 
-    /** How many read repairs the response waits for, plus one while rows are still being merged. */
+    /**
+     * How many read repairs the response waits for. It starts at 1, so that the response is not
+     * sent while rows are still being merged.
+     */
     private int pending = 1;
 
     ReadRepairer(
@@ -162,9 +165,10 @@ final class ReadRepairer {
     }
 
     /**
-     * The writes that the session's later reads must see. To keep the session token small, this
-     * includes all earlier write ids of the same replicas. A backup's read avoids that if it can,
-     * since it might then wait for a write that only a dead replica has.
+     * The writes that the session's later reads must see: those that this read saw. To keep the
+     * session token small, all earlier write ids of the same replicas are added. A read for a
+     * backup omits these if the token stays small enough, because it could otherwise wait for a
+     * write that only a dead replica has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

@@ -16,7 +16,10 @@ import java.util.Optional;
  */
 final class RecentIncrements {
 
-    /** Room for a few thousand increments. A delete needs only those of the last milliseconds. */
+    /**
+     * The memory for a few thousand increments. That is enough: to find the increments concurrent
+     * with a delete, only those of the last few milliseconds are needed.
+     */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int INCREMENT_BYTES = 64;
@@ -27,8 +30,8 @@ final class RecentIncrements {
         final long amount;
 
         /**
-         * Whether earlier increments must be ignored: the counter's subtotal after this one was not
-         * simply the previous subtotal plus this amount.
+         * Whether sums of recent increments must stop at this one. True if this increment did more
+         * than add its amount to the replica's previous subtotal, such as starting a new subtotal.
          */
         boolean isBase;
 
@@ -41,11 +44,12 @@ final class RecentIncrements {
     }
 
     /**
-     * The part of this replica's subtotal of a counter that survives a delete.
+     * What remains of this replica's share of a counter after a delete, which removes only the
+     * increments that it has seen.
      *
-     * @param sum the sum of the surviving increments; empty if there are none
-     * @param whenWritten to run once the sum is stored. It discards the deleted increments'
-     *     history, so that another delete cannot restore them
+     * @param sum the sum of the remaining increments; empty if there are none
+     * @param whenWritten to run once the sum is stored. It forgets the deleted increments, so that
+     *     another delete cannot bring them back
      */
     record Rest(Optional<BigInteger> sum, Runnable whenWritten) {}
 
@@ -54,9 +58,10 @@ final class RecentIncrements {
     private long bytes;
 
     /**
-     * Records an increment.
+     * Records an increment of a counter.
      *
-     * @param replaced the ids of the counter's earlier subtotals, which the new one includes
+     * @param replaced the write ids of the counter's earlier subtotals, which the subtotal written
+     *     by this increment replaces
      */
     void add(Bytes key, Dot dot, long amount, DotSet replaced) {
         boolean isBase = replaced.size() == 0 || !DotSet.of(dot).gapless().covers(replaced);
@@ -70,8 +75,9 @@ final class RecentIncrements {
     }
 
     /**
-     * The increments in this replica's subtotal of a counter that a delete has not seen. Empty if
-     * the delete saw none of the subtotal, or if the history cannot tell.
+     * Finds the increments of a counter that survive a delete: those in this replica's subtotal
+     * that the delete has not seen. Empty if the delete saw none of the subtotal, or if the
+     * remembered increments are not enough to tell.
      *
      * @param share the write id of the subtotal, which this process wrote
      */

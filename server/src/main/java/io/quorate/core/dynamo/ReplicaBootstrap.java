@@ -45,7 +45,7 @@ final class ReplicaBootstrap {
         return ctx.is(ReplicaCondition.SERVING) || hasSyncedWithCompletePeer;
     }
 
-    /** Stops serving, because acknowledged writes may be gone. */
+    /** Stops serving requests, because this replica may have lost acknowledged writes. */
     void onDataLoss(String evidence) {
         RingMetadata metadata = ctx.buffer.metadata();
         boolean isCorrupt = metadata.dataState() instanceof DataState.Corrupt;
@@ -57,7 +57,10 @@ final class ReplicaBootstrap {
         ctx.clockExchange.exchangeSoon();
     }
 
-    /** Discards all full sync progress, after data loss or a change of this replica's slot. */
+    /**
+     * Discards all progress of the full sync with the peers. Called after data loss, or when this
+     * replica's position in the replica set changes.
+     */
     void restart() {
         syncedPeers.clear();
         hasSyncedWithCompletePeer = false;

@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Proposes to the keyspace directory the next step of a change of a ring's replicas or quorums.
- * Repeats the proposal at each tick until the step is made.
+ * Drives a change of a quorum keyspace's replicas or quorum sizes, by proposing each step to the
+ * keyspace directory (the routing table). Repeats a proposal at each tick until it is applied.
  */
 final class RingChangeProposer {
 
-    /** How many seconds to wait for a silent removed replica to hand off its writes. */
+    /**
+     * How many seconds to wait for a removed replica to hand off its writes, if it does not
+     * respond.
+     */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
@@ -86,9 +89,9 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether to stop waiting for a leaving replica that does not answer. The wait goes on if that
-     * node is still a cluster member, or if this replica has no complete copy of the data yet,
-     * since the keyspace could end up empty. Only an operator can end it then.
+     * Whether to stop waiting for a silent, leaving replica to hand off its rows. Never while that
+     * node is still a cluster member. Nor while this replica lacks a complete copy of the data,
+     * since the keyspace could end up empty. In those cases only an operator can end the wait.
      */
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)

@@ -144,7 +144,10 @@ final class RingContext {
         return hasSpace || stored.hasSpaceForDeletes();
     }
 
-    /** Whether this member is a replica that can now merge a row that adds no new value. */
+    /**
+     * Whether this member is a replica that can now accept a delete, or any other row that adds no
+     * new value.
+     */
     boolean acceptsDeletes() {
         boolean isReplica = is(ReplicaCondition.SERVING) || is(ReplicaCondition.JOINING);
         return isReplica && !buffer.isCongested() && hasSpaceForDeletes();
@@ -156,8 +159,9 @@ final class RingContext {
     }
 
     /**
-     * A write's remaining timeout after its wait in the queue. Returns 0 if it may have waited more
-     * than half the timeout, because starting it so late would only end in an unknown outcome.
+     * What remains of a write's timeout after its wait in the queue. Returns 0 if the write may
+     * have waited more than half the timeout: started so late, it would only time out with an
+     * unknown outcome.
      */
     long nanosLeftOf(long timeoutNanos) {
         return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;

@@ -171,8 +171,9 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     }
 
     /**
-     * Checks a message's ring version, and dispatches it. Members exchange rings when versions
-     * differ, so they learn of changes without the directory.
+     * Checks the version of the replica set (ring) in a message, and dispatches the message. If the
+     * versions differ, the two members exchange their rings. So they learn of changes even without
+     * the cluster's keyspace directory.
      */
     private void receive(NodeId from, RingEnvelope envelope) {
         RingMessage message = envelope.message();
@@ -204,8 +205,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(ctx.clockExchange.ownReport(from)));
-                // A non-replica sends a report when it coordinates an operator's repair, so
-                // start anti-entropy without waiting for the next tick.
+                // A report from a member that is not a replica means that an operator asked it for
+                // a repair. So start anti-entropy without waiting for the next tick.
                 if (report.condition() == ReplicaCondition.OUTSIDE)
                     ctx.clockExchange.exchangeSoon();
             }

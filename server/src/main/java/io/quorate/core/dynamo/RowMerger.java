@@ -25,15 +25,18 @@ import java.util.function.Consumer;
  */
 final class RowMerger {
 
-    /** The largest row. With a few version vectors it must fit a message or WAL batch of 8 MiB. */
+    /**
+     * The largest row, in bytes. A row plus a few version vectors must fit into 8 MiB, the limit of
+     * a message and of a WAL batch.
+     */
     static final int ROW_BYTES_MAX = 7 << 20;
 
     enum Result {
         CHANGED,
         UNCHANGED,
         /**
-         * The merged row would be too large, so nothing changed. This happens only if partitioned
-         * replicas took writes while others were replaced.
+         * The merged row would be too large, so nothing changed. This happens only if some replicas
+         * accepted writes during a network partition while other replicas were being replaced.
          */
         TOO_LARGE
     }
@@ -55,7 +58,7 @@ final class RowMerger {
         }
 
         /**
-         * Whether a write was stored during this count without being added to the version vector.
+         * Whether, during this recount, a write was stored that the version vector does not list.
          */
         boolean hasStrays() {
             return hasStrays;
@@ -95,9 +98,9 @@ final class RowMerger {
     }
 
     /**
-     * Records that a full sync has merged the keys before {@code upTo} with a peer whose version
-     * vector is {@code clock}. For those keys, the peer's writes now count as seen. Otherwise a
-     * stale third replica could resurrect a key whose tombstone is already gone.
+     * Records that a full sync has merged a peer's keys before {@code upTo}. For those keys, all
+     * writes in {@code clock}, the peer's version vector, now count as seen. Otherwise a stale
+     * third replica could resurrect a key whose tombstone is already gone.
      */
     void setFullSyncProgress(DotSet clock, Bytes upTo) {
         fullSyncClock = clock;

@@ -40,7 +40,11 @@ final class RowReplicator {
         this.ctx = ctx;
     }
 
-    /** Replicates a new write. {@code have} lists this replica if it has fsynced the write. */
+    /**
+     * Sends a new write to the other replicas.
+     *
+     * @param have the replicas that already have the write on disk: this one, or none
+     */
     void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Replication(key, row, Optional.of(dot), goal, then).begin(have);
     }

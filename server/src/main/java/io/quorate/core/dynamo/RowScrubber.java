@@ -27,8 +27,9 @@ final class RowScrubber {
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * For this long after a scrub, a peer's full sync starts without another scrub. A peer that
-     * timed out during the scrub needs this time to try other replicas and ask again.
+     * A peer's request for a full sync normally triggers a scrub, but not this soon after the last
+     * one. A peer that timed out during that scrub needs this time to try other replicas and ask
+     * again.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
@@ -36,8 +37,9 @@ final class RowScrubber {
     private static final long NANOS_PER_BYTE = 120;
 
     /**
-     * A scrub stops adding write ids to the version vector once the vector has this many ranges. A
-     * scrub finds writes in key order, not in id order, so each one may add a range.
+     * A scrub, which reads all rows, adds the write ids that it finds to the version vector only
+     * until the vector has this many ranges. It finds them in key order, not in id order, so each
+     * id may add a range.
      */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
 

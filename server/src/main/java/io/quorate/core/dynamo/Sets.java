@@ -52,8 +52,8 @@ final class Sets {
     }
 
     /**
-     * Whether an addition grows a set beyond its limits. Merges can exceed the limits, and such a
-     * set still accepts the elements that it already has.
+     * Whether an addition grows a set beyond its size limits. A set can already exceed them after
+     * replicas were merged. Adding an element that it already has is still allowed.
      */
     static boolean isOverfilled(Row before, Row after) {
         List<Sibling> elements = after.values();

@@ -15,8 +15,9 @@ final class SyncBarrier {
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that still lack some of the awaited writes. The first call in which all replicas
-     * are serving and have complete reports fixes the awaited writes: the union of those reports.
+     * The replicas that still lack some of the awaited writes. Those writes are chosen once, as
+     * soon as every replica is serving and has reported all its writes: they are the union of these
+     * reports.
      *
      * @param reports the latest report of every replica
      */

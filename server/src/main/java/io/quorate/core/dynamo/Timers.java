@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The machine's timers, and the work that it has deferred to the end of the step. */
+/** The timers of a ring's state machine, and the work deferred to the end of its current step. */
 final class Timers {
 
     /** A timer with at most one pending task, which can be replaced or canceled. */
@@ -57,7 +57,10 @@ final class Timers {
         return new Timer();
     }
 
-    /** Queues work to run later in this step, after the caller has returned. */
+    /**
+     * Queues work to run after the caller has returned, but still within the current state machine
+     * step.
+     */
     void defer(Runnable work) {
         ready.add(work);
     }

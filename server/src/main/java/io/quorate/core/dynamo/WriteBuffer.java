@@ -89,7 +89,10 @@ final class WriteBuffer {
         change(next, List.of(), 0);
     }
 
-    /** Buffers edits of about this size, to be persisted atomically with the new metadata. */
+    /**
+     * Buffers edits, to be persisted atomically with the new metadata. {@code bytes} is their
+     * approximate size.
+     */
     void change(RingMetadata next, List<StoreEdit> edits, long bytes) {
         if (isLastOpen && batches.getLast().bytes + bytes > ctx.limits.pageBytes()) submitBatch();
         if (!isLastOpen) batches.add(new Batch());
@@ -120,7 +123,10 @@ final class WriteBuffer {
         memory.hold(unsyncedBytes);
     }
 
-    /** Removes all rows. Merges are refused until the removal is on disk. */
+    /**
+     * Removes all rows. Until the removal is on disk, the replica refuses new writes and peers'
+     * rows.
+     */
     void clear() {
         change(metadata().withoutRows(), List.of(new StoreEdit.DropAllRows()), 0);
         isClearing = true;

@@ -200,8 +200,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Replicates the waiting writes, oldest first, up to {@code last}. A later row sent first would
-     * tell replicas, by its causal context, that they have seen the earlier writes.
+     * Replicates the waiting writes, oldest first, up to {@code last}. The order matters: a later
+     * row's causal context covers the earlier writes, so a replica that got it first would believe
+     * that it had already seen them.
      */
     private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
         while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
@@ -238,9 +239,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Adds a write's id to the session. If the session also wrote here before this replica
-     * restarted, all ids from before the restart are added too, except those of lost writes. The
-     * session token then holds one range of ids instead of one per restart.
+     * Adds a write's id to the session. If the session also wrote through this replica before its
+     * restart, this adds all of the replica's ids from before the restart, except those of lost
+     * writes. That keeps the session token small: one range of ids instead of one per restart.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

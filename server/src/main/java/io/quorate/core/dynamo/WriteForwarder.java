@@ -34,7 +34,10 @@ final class WriteForwarder {
     /** The hedging delay: if the first replica has not answered a probe by then, all are probed. */
     private static final long HEDGE_NANOS = 20_000_000;
 
-    /** A counter's delete is repeated at every replica. This is the timeout of each repeat. */
+    /**
+     * The timeout for sending a counter's delete to one other replica. Every replica must get the
+     * delete, to reduce its own subtotal.
+     */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 
     private final RingContext ctx;
@@ -99,7 +102,10 @@ final class WriteForwarder {
         new Attempt(delete, observed, next, step).next();
     }
 
-    /** Handles a replica's read response. Returns whether that read was a probe. */
+    /**
+     * Handles a replica's read response. If the read was a liveness probe for a waiting write,
+     * forwards the write to that replica. Returns whether it was such a probe.
+     */
     boolean onFetched(NodeId from, long id) {
         Attempt attempt = probing.get(id);
         if (attempt != null && attempt.candidates.contains(from)) {

@@ -7,14 +7,17 @@ import java.util.SortedMap;
  * Which entries of the write-ahead log are committed, and in which ballot rounds the others were
  * accepted. Paxos needs this, because it accepts entries in any order and more than once.
  *
- * @param learned the last commit index in the log: Paxos' if there is one, else Raft's. Entries
- *     above Paxos' commit index are always loaded at startup
- * @param rounds for each uncommitted entry that was accepted again in a later round: that round, by
- *     index
+ * @param learned the last commit index that Paxos recorded in the log or, if there is none, that
+ *     Raft recorded. Entries above the commit index of Paxos are always loaded at startup
+ * @param rounds maps the index of each uncommitted entry that was accepted again to the later round
+ *     in which that happened
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 
-    /** For a journal that records no commit index, and no entry that was accepted again. */
+    /**
+     * The value for a journal that records no commit index, and in which no entry was accepted
+     * again in a later round.
+     */
     public static final AcceptedRounds NONE = new AcceptedRounds(0, Collections.emptySortedMap());
 
     /** The round in which an entry was last accepted. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** An event that the engine reports to the operator, through logs, metrics and the console. */
 public sealed interface Event {
 
-    /** This node's role or round changed. */
+    /** This node's role or round (Raft term or Paxos ballot number) changed. */
     record RoleChanged(EngineStatus.Role role, long round) implements Event {}
 
     /** The leader that this node knows changed; empty while it knows none. */
@@ -42,9 +42,10 @@ public sealed interface Event {
     record HoleFound(long round, LogId last) implements Event {}
 
     /**
-     * This node has recovered every lost record that still matters to the cluster.
+     * The repair of this node's corrupt log is complete: it has recovered every lost record that
+     * the cluster still needs.
      *
-     * @param last where its log ends
+     * @param last the last entry of the repaired log
      */
     record Repaired(LogId last) implements Event {}
 

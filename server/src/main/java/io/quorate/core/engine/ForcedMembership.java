@@ -12,15 +12,15 @@ public final class ForcedMembership {
     private ForcedMembership() {}
 
     /**
-     * The journal records that end the log with a membership entry in a new term, and commit the
-     * whole log.
+     * Builds the journal records that force a membership: they append its entry in a new term, and
+     * commit the whole log.
      *
-     * @param index the index of the membership entry. Existing entries from there on are dropped
+     * @param index the index of the membership entry. Existing entries at or above it are dropped
      */
     public static List<JournalRecord> records(
             NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
-        // The new term must also exceed the terms in the log. They can be above the stored current
-        // term, if a snapshot became durable before that was updated.
+        // The new term must also exceed the terms in the log. Those can be above the stored current
+        // term, if a snapshot reached the disk before the new current term did.
         long highest = Math.max(found.hardState().round(), found.base().term());
         for (LogId id : found.skipped().lastOfTerms()) highest = Math.max(highest, id.term());
         for (Entry entry : found.tail()) highest = Math.max(highest, entry.term());

@@ -13,7 +13,9 @@ import java.util.TreeMap;
  */
 public final class Incarnations {
 
-    /** The most nodes remembered: all members, plus as many prospective ones. */
+    /**
+     * The most nodes whose ids are remembered: the limit on members, plus as many that may join.
+     */
     static final int NODES_MAX = 2 * Members.MEMBERS_MAX;
 
     private final TreeMap<NodeId, Long> met = new TreeMap<>();

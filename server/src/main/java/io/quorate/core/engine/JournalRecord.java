@@ -32,7 +32,10 @@ public sealed interface JournalRecord {
      */
     record Reaccepted(long first, long last, long round) implements JournalRecord {}
 
-    /** Paxos' commit index: at each index up to it, the entry written last is committed. */
+    /**
+     * The commit index of Paxos. If the journal has several entries for an index up to this one,
+     * the entry written last is the committed one.
+     */
     record Learned(long index) implements JournalRecord {}
 
     /**
@@ -42,8 +45,8 @@ public sealed interface JournalRecord {
     record Committed(long index) implements JournalRecord {}
 
     /**
-     * Removes every entry up to an index that the state machine has durably applied, since those
-     * entries may differ from the committed ones. Later entries stay.
+     * Removes all log entries up to this index; later entries stay. The state on disk already
+     * covers the index, and this node's entries up to it may differ from the committed ones.
      */
     record Superseded(long index) implements JournalRecord {}
 

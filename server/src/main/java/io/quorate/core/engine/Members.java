@@ -58,8 +58,8 @@ public record Members(
     public static final int MEMBERS_MAX = 32;
 
     /**
-     * The most removed ids that a membership remembers. Beyond this the oldest is dropped; that
-     * node is still rejected because of its data directory id.
+     * The most ids of removed nodes that a membership remembers. Beyond this the oldest is dropped.
+     * That node still cannot return, because members also check the id of its data directory.
      */
     public static final int REMOVED_MAX = 1_024;
 
@@ -71,7 +71,7 @@ public record Members(
 
     /**
      * @throws IllegalArgumentException if the members are unsorted, too many, already removed or
-     *     without a voter, or if a suffrage changes in a settled membership
+     *     without a voter, or if a member's voting status changes while no change is in progress
      */
     public Members {
         members = List.copyOf(members);
@@ -129,7 +129,9 @@ public record Members(
         return settled(noAddress, learning);
     }
 
-    /** The first membership of a new consensus group on the same nodes as this one. */
+    /**
+     * The initial membership for a new consensus group that has the same nodes as this membership.
+     */
     public Members founders() {
         TargetMembership now = target();
         List<Member> first = settled(now.voters(), now.learners()).members;
@@ -191,7 +193,7 @@ public record Members(
         return ids(member -> true);
     }
 
-    /** The voters until the current change completes. */
+    /** The current voters. During a membership change, these are the old ones. */
     public SortedSet<NodeId> voters() {
         return ids(member -> member.now() == Suffrage.VOTER);
     }
@@ -229,8 +231,7 @@ public record Members(
     }
 
     /**
-     * This membership at the beginning of a change towards a target. New members are learners for
-     * now.
+     * The membership with which a change to {@code target} begins. New members start as learners.
      *
      * @param target a target that {@link TargetMembership#whyNotFrom} accepts
      */
@@ -255,7 +256,9 @@ public record Members(
                 epoch);
     }
 
-    /** The change under way, in the phase in which old and new voters decide together. */
+    /**
+     * This membership in the joint consensus phase, in which old and new voters decide together.
+     */
     public Members joint() {
         return new Members(Phase.JOINT, members, removed, writeQuorum, switchovers, epoch);
     }
@@ -278,7 +281,7 @@ public record Members(
      * the same member. Returns this object if there is nothing to add.
      */
     public Members withIncarnations(SortedMap<NodeId, Long> incarnations) {
-        // A leader calls this in every event loop iteration, so copy only if an incarnation is new.
+        // A leader calls this in every event loop iteration, so copy the list only if it changes.
         Members known = this;
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get(i);

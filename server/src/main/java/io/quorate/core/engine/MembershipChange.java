@@ -36,7 +36,7 @@ public sealed interface MembershipChange {
     record WriteQuorum(int voters) implements MembershipChange {}
 
     /**
-     * These members become the voters as soon as they have caught up, and all others learners.
+     * Makes these members the voters once they have caught up. All others become learners.
      *
      * @param number the switchover's sequence number; an outdated one is refused
      */
@@ -51,8 +51,8 @@ public sealed interface MembershipChange {
     }
 
     /**
-     * Computes the target of this change, starting from the target of the given membership. So an
-     * operator can ask for a change while new members of an earlier one still catch up.
+     * Computes the membership that this change leads to. It builds on the goal of any change still
+     * in progress, so an operator need not wait until that change's new members have caught up.
      */
     default Result from(Members members) {
         TargetMembership before = members.target();
@@ -98,8 +98,9 @@ public sealed interface MembershipChange {
                                 ? firstUnknown(members, before, ids)
                                 : Optional.of(new Refusal.ChangeInProgress());
                     }
-                    // Refuse a write quorum that an unfinished change is already setting. Otherwise
-                    // a caller that retries would be told of success before the change is complete.
+                    // Refuse to set the write quorum to the size that an unfinished change is
+                    // already setting. Otherwise a caller that retries would be told of success
+                    // before the change is complete.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())
@@ -112,8 +113,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Turning a voter into a learner, even one that was being removed, counts as a switchover
-        // to another site. The node's other groups copy a demotion only if that count has grown.
+        // Demoting a voter to a learner, even a voter that was being removed, raises the count of
+        // site switchovers. The other groups copy a demotion only if they see that count grow.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

@@ -31,7 +31,7 @@ public final class ReadRounds {
     /** The leader's lease, which is extended when followers acknowledge a round of heartbeats. */
     public interface Lease {
 
-        /** Whether no other node can lead now. */
+        /** Whether the leader lease is valid, so that no other node can be leader now. */
         boolean isHeld();
 
         /** Whether to begin a heartbeat round now, although no read waits, to renew the lease. */
@@ -83,15 +83,19 @@ public final class ReadRounds {
         arrived.add(reader);
     }
 
-    /** Whether reads wait for a heartbeat round, and the limit on rounds in flight allows one. */
+    /**
+     * Whether to begin a heartbeat round: reads wait for one, and the limit on rounds in flight is
+     * not reached.
+     */
     public boolean canBeginRound() {
         return !arrived.isEmpty() && rounds.size() < roundsMax;
     }
 
     /**
-     * Begins a heartbeat round for the waiting reads, or serves them at once under a lease.
+     * Begins a heartbeat round for the waiting reads, or serves them at once if the leader holds a
+     * lease.
      *
-     * @param commitIndex must cover all that earlier leaders may have committed
+     * @param commitIndex must include every entry that earlier leaders may have committed
      */
     public void beginRound(long commitIndex) {
         if (arrived.isEmpty()) return;
@@ -114,9 +118,9 @@ public final class ReadRounds {
     }
 
     /**
-     * Serves the rounds that are confirmed, oldest first.
+     * Answers the reads of each heartbeat round that a quorum has confirmed, oldest round first.
      *
-     * @param isEchoed whether a quorum has echoed the round of this number, or a later one
+     * @param isEchoed whether a quorum has responded to the round of this number, or to a later one
      */
     public void confirm(LongPredicate isEchoed) {
         while (!rounds.isEmpty() && isEchoed.test(rounds.getFirst().number())) {

@@ -30,7 +30,7 @@ public record RecoveredState(
         Optional<JournalHole> hole,
         AcceptedRounds acceptedRounds) {
 
-    /** A node that starts for the first time. */
+    /** The empty state of a node that starts for the first time. */
     public static final RecoveredState NOTHING =
             new RecoveredState(
                     HardState.NONE,
@@ -42,7 +42,7 @@ public record RecoveredState(
                     Optional.empty(),
                     AcceptedRounds.NONE);
 
-    /** A copy with this membership as of the last applied entry. */
+    /** A copy with the given membership, which is the one in force at the last applied entry. */
     public RecoveredState withMembers(Members atBase) {
         return new RecoveredState(
                 hardState, base, atBase, skipped, tail, tailFollows, hole, acceptedRounds);

@@ -31,7 +31,10 @@ public record TargetMembership(
         learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
     }
 
-    /** A target with a majority as its write quorum, which is not a switchover to another site. */
+    /**
+     * A target membership whose write quorum is a majority. The change to it is not a switchover,
+     * which moves the votes to another site.
+     */
     public TargetMembership(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
         this(voters, learners, Members.MAJORITY, 0);
     }

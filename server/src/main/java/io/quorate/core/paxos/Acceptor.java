@@ -36,21 +36,25 @@ final class Acceptor {
         this.storage = storage;
         this.stickiness = stickiness;
         promised = new Ballot(recovered.hardState().round(), recovered.hardState().node());
-        // If corruption destroyed journal records, assume that they promised the highest round that
-        // they could have, to an unknown node.
+        // If corruption destroyed journal records, they may have held a promise. Assume the worst:
+        // the highest possible round was promised, to an unknown node.
         long lostRound = recovered.hole().map(JournalHole::round).orElse(-1L);
         if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
             open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
-            // This value may have been copied from a peer as chosen, with the record of that lost
-            // in a crash. It then counts as accepted, so its round must count as promised.
+            // This node may have copied the value from a peer as already chosen, and then crashed
+            // before it recorded that the value is chosen. The value now looks merely accepted, and
+            // accepting implies a promise, so raise the promise to the value's round.
             if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());
         }
     }
 
-    /** Persists the lease duration if it has grown, before any such lease is granted. */
+    /**
+     * Persists the configured leader lease duration if it has grown, before any longer lease is
+     * granted. After a restart, the node must know how long its earlier grants may last.
+     */
     void start() {
         if (stickiness.grantsLongerLeases()) recordPromise();
     }
@@ -85,10 +89,11 @@ final class Acceptor {
     /**
      * Accepts the values of consecutive slots in the promised ballot.
      *
-     * <p>The journal stores a value with the round that first proposed it, and a later accepting
-     * round in a second record. A value that is already stored gets only the second record. If it
-     * were written again, a crash between the two records would lower the round of a vote that may
-     * have helped to choose it.
+     * <p>The journal stores a value with the round that first proposed it. If a later round accepts
+     * the value, a second record stores that round. A value that is already stored gets only this
+     * second record. Rewriting the value would reset its vote to the first round, and a crash
+     * before the second record would leave it so. That is unsafe, because the vote may have helped
+     * to choose the value.
      */
     void accept(List<Entry> values) {
         long round = promised.round();

@@ -77,7 +77,10 @@ final class CatchUpServer {
         if (snapshotsInFlight.add(requester)) context.emit(new Effect.SendSnapshot(requester));
     }
 
-    /** Briefly blocks snapshots to the requester, so that its stale requests start no other. */
+    /**
+     * After a snapshot transfer, briefly sends that member no new snapshot, so that its outdated
+     * catch-up requests do not start another transfer.
+     */
     void snapshotEnded(NodeId requester, Optional<LogId> base) {
         if (!snapshotsInFlight.remove(requester)) return;
         long pause = base.isPresent() ? context.config.heartbeatNanos() : SNAPSHOT_RETRY_NANOS;

@@ -62,7 +62,10 @@ final class Commander {
         return proposed;
     }
 
-    /** The membership entry that is not chosen yet, if any. It blocks all later slots. */
+    /**
+     * The proposed membership entry that is not chosen yet, if any. No later slot is proposed until
+     * it is chosen.
+     */
     Optional<Configuration> stopSign() {
         return stopSign;
     }

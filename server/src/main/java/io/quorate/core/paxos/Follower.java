@@ -18,7 +18,10 @@ import java.util.Optional;
  */
 final class Follower {
 
-    /** A lagging node buffers 1/16 of the usual bytes, as it may hold them until a snapshot. */
+    /**
+     * A lagging node buffers only 1/16 of the usual bytes of accepted values, because they may stay
+     * in memory until it gets a snapshot.
+     */
     private static final int LAGGING_DIVISOR = 16;
 
     final FollowerReads reads;
@@ -122,8 +125,8 @@ final class Follower {
     }
 
     /**
-     * Acknowledges this iteration's Accepts once they are durable. A heartbeat round for reads is
-     * echoed at once, without waiting for the disk.
+     * Acknowledges the Accepts of this event loop iteration once they are durable. A heartbeat by
+     * which the leader confirms reads is answered at once, without waiting for the disk.
      */
     void respond() {
         if (!isResponseDue) return;

@@ -47,7 +47,10 @@ final class Inflight {
         return bytes;
     }
 
-    /** The end of the contiguous run of accepted slots that starts at this slot. */
+    /**
+     * The last slot of the unbroken run of accepted slots that starts at {@code slot}. Returns
+     * {@code slot - 1} if the acceptor has not accepted {@code slot}.
+     */
     long acceptedFrom(long slot) {
         return accepted.contiguousThrough(slot);
     }
@@ -74,7 +77,8 @@ final class Inflight {
             bytes -= inflight.remove(i).bytes();
             if (i == 0) restartTimer();
         }
-        // Check the timeout only on a response: silence may just mean a slow link.
+        // Check the retransmission timeout only when a response arrives. A silent acceptor may just
+        // have a slow link, and have lost nothing.
         if (context.isDue(timeoutAtNanos)) markAllLost();
     }
 
@@ -91,8 +95,9 @@ final class Inflight {
     }
 
     /**
-     * The next values to send, lost ones first; empty if the window allows none. Slots chosen in
-     * the meantime are left out: the acceptor requests them at its own pace.
+     * The next values to send to the acceptor, retransmissions first; empty if the in-flight window
+     * is full. Slots that are already chosen are skipped: the acceptor fetches those itself, at its
+     * own pace.
      */
     List<Entry> nextBatch(SlotWindow open, long chosen, long proposed) {
         if (isProbing && !inflight.isEmpty()) return List.of();

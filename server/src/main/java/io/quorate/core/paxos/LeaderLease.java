@@ -25,7 +25,10 @@ final class LeaderLease implements ReadRounds.Lease {
         isOn = context.config.leaseNanos() > 0;
     }
 
-    /** Gives up the lease for a transfer, whose target may start a ballot at any later time. */
+    /**
+     * Gives up this ballot's lease when leadership is transferred, because the transfer's target
+     * may start its own ballot at any later time.
+     */
     void disable() {
         isOn = false;
     }

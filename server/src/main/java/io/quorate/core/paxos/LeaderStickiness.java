@@ -28,7 +28,10 @@ final class LeaderStickiness {
         this.earlierLeaseNanos = earlierLeaseNanos;
     }
 
-    /** At startup, assumes that a lease was just granted, since grant times are not persisted. */
+    /**
+     * At startup, assumes that this node has just granted a leader lease, because the times of its
+     * grants are not persisted.
+     */
     void start() {
         formerLeasesEndNanos = context.nowNanos() + earlierLeaseNanos;
     }
@@ -37,7 +40,10 @@ final class LeaderStickiness {
         return context.config.leaseNanos() > earlierLeaseNanos;
     }
 
-    /** The lease duration to persist, which the node must wait out after a restart. */
+    /**
+     * The duration of the longest leader lease that this node may have granted. It is persisted,
+     * because after a restart the node must wait that long.
+     */
     long longestLeaseNanos() {
         return Math.max(
                 context.config.leaseNanos(),
@@ -53,12 +59,15 @@ final class LeaderStickiness {
         isConnected = true;
     }
 
-    /** Stops sticking to the leader. A lease already granted to it still holds. */
+    /**
+     * Stops ignoring other proposers for the sake of the last leader, which is gone. A lease
+     * already granted to that leader still holds.
+     */
     void leaderIsGone() {
         isConnected = false;
     }
 
-    /** When all leases that this node has granted are over. */
+    /** The time at which the last of the leader leases that this node has granted expires. */
     long leasesEndNanos() {
         long lastEnd = heardAtNanos + context.config.leaseNanos();
         return lastLeader.isPresent() && lastEnd - formerLeasesEndNanos > 0

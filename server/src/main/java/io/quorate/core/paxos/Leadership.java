@@ -19,21 +19,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A ballot that has passed phase 1. It proposes again what phase 1 found, then a no-op (its
- * "opening"), and then commands. If phase 1 found a membership, the ballot has no opening: it only
- * gets that membership chosen, and the new members decide about the next ballot.
+ * A ballot that has passed phase 1. It proposes again the values that phase 1 found, then a no-op
+ * called its "opening", and then commands. If phase 1 found a membership change, the ballot has no
+ * opening: it only gets that change chosen, and the new members decide about the next ballot.
  *
  * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So every
- * later leader finds this opening and puts its own above it, which voids the commands that it did
- * not find (see {@code NoOpFiller}). Otherwise a second leader could miss this ballot entirely and
- * write to lower slots. A third could then recover the old commands, which would undo those writes.
+ * later leader finds this opening, and puts its own in a higher slot. That turns this ballot's
+ * commands that the later leader did not find into no-ops (see {@code NoOpFiller}). Without the
+ * wait, a second leader could miss this ballot entirely and write to lower slots. A third could
+ * then recover this ballot's commands, which would undo the second leader's writes.
  */
 final class Leadership {
 
     /** A leader steps down if its disk stalls for this many election timeouts. */
     private static final int DISK_TIMEOUTS = 2;
 
-    /** How many election timeouts a ballot may last if it only completes a membership change. */
+    /**
+     * A ballot that finds an unfinished membership change may only complete that change. Its leader
+     * steps down if that takes more than this many election timeouts.
+     */
     private static final int FINISHING_TIMEOUTS = 16;
 
     /** The most read rounds in flight. Later reads wait and share the next round. */
@@ -72,7 +76,10 @@ final class Leadership {
         lastInDoubt = opening;
     }
 
-    /** Whether the ballot accepts commands, instead of only completing a membership change. */
+    /**
+     * Whether this leader accepts new commands. False if its ballot only completes a membership
+     * change.
+     */
     boolean isOpen() {
         return opening > 0;
     }
@@ -82,7 +89,10 @@ final class Leadership {
         return isOpen() && learner.learned() >= lastInDoubt;
     }
 
-    /** Whether a ballot that only completes a membership change has got that change chosen. */
+    /**
+     * Whether this ballot's work is done: it was started only to complete a membership change, and
+     * that change is now chosen.
+     */
     boolean isFinished() {
         return !isOpen() && commander.stopSign().isEmpty();
     }
@@ -172,9 +182,10 @@ final class Leadership {
     }
 
     /**
-     * Serves reads; the leader must have learned all that earlier ballots may have chosen. It
-     * checks for confirmed heartbeat rounds before starting one, to stay within their limit, and
-     * again afterwards, in case the new round needs no peer's response.
+     * Serves reads. Call it only once the leader has learned all that earlier ballots may have
+     * chosen. It completes confirmed heartbeat rounds before starting a new one, because only a
+     * limited number may be in flight. It checks again afterwards, in case the new round needs no
+     * peer's response.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);
@@ -231,7 +242,10 @@ final class Leadership {
         context.emit(new Effect.LeadershipEnded());
     }
 
-    /** Resumes leading after {@link #end}, with acceptors that promised no later ballot. */
+    /**
+     * Resumes leading in the same ballot after {@link #end}. The given acceptors have promised no
+     * later ballot, and count as active again.
+     */
     void resume(Set<NodeId> acceptors) {
         lastInDoubt = commander.placed();
         for (NodeId id : acceptors) peers.find(id).ifPresent(Progress::markActive);

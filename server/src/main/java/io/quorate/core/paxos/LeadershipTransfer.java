@@ -105,9 +105,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Sends TakeOver once the transfer target has caught up; if sent earlier, the group would have
-     * no leader during the catch-up. A lagging target is replaced, unless the caller named it. That
-     * happens after a short wait, so that a new leader knows its peers' progress.
+     * Tells the transfer target to take over, once it has caught up; otherwise the group would have
+     * no leader during the catch-up. If the caller named no target, a lagging one is replaced after
+     * a short wait. The wait lets a new leader learn its peers' progress.
      */
     void sendTakeOverWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;

@@ -56,7 +56,8 @@ final class Learner {
         for (Entry value : recovered.skipped().memberships())
             configuration = Configuration.of(value);
         while (open.first() <= learned) move(open.at(open.first()).orElseThrow());
-        // The state machine is ahead of the journal, so it may come from an installed snapshot.
+        // The state machine is ahead of the journal, perhaps because a snapshot was installed. The
+        // journal's entries up to base may then differ from the chosen ones, so discard them.
         if (recovered.acceptedRounds().learned() < base) supersede(base);
     }
 
@@ -77,7 +78,10 @@ final class Learner {
         noticeNanos = context.nowNanos();
     }
 
-    /** The commit index, with the highest ballot round that first proposed any chosen value. */
+    /**
+     * The commit index, paired with a round that plays the part of Raft's term: the highest round
+     * in which any chosen value was first proposed.
+     */
     LogId last() {
         return new LogId(highestOrigin, learned);
     }
@@ -89,7 +93,10 @@ final class Learner {
         return written;
     }
 
-    /** The end of the last installed snapshot. Up to there, the journal's values may be stale. */
+    /**
+     * The last slot that the latest installed snapshot covers. Up to that slot, the values in the
+     * journal may be stale.
+     */
     long superseded() {
         return superseded;
     }
@@ -106,7 +113,10 @@ final class Learner {
         return configuration.quorums();
     }
 
-    /** Marks the next slots up to {@code last} as chosen, until one lacks a vote in this round. */
+    /**
+     * Marks the next slots up to {@code last} as chosen. Stops at the first slot for which this
+     * node has not accepted a value in the given round.
+     */
     void learnAccepted(long round, long last) {
         while (learned < last) {
             Optional<StoredValue> next = open.at(learned + 1);
@@ -138,8 +148,8 @@ final class Learner {
     }
 
     /**
-     * Learns all slots up to the end of a snapshot. Votes above it are kept, because they may have
-     * helped to choose a value.
+     * Marks all slots up to the end of a snapshot as learned. Votes for later slots are kept,
+     * because they may have helped to choose a value.
      *
      * @param members empty if the group still has its initial membership
      */
@@ -153,8 +163,9 @@ final class Learner {
         supersede(base);
         if (members.isEmpty()) return;
         if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
-        // Update the membership's slot even if the members look the same, since they may have
-        // changed and changed back. A phase 1 in progress then starts over.
+        // Record the snapshot's slot as the start of the membership, even if the members are the
+        // same: they may have changed and changed back. The new slot makes a running phase 1 start
+        // over.
         configuration = new Configuration(base, members);
     }
 

@@ -65,8 +65,9 @@ final class MessageValidator {
     }
 
     /**
-     * Checks that a promise's votes ascend, and are not too far above its commit index. Twice the
-     * usual distance is allowed, because a crash may set back an acceptor's commit index.
+     * Checks that a promise's votes are in slot order, and not too far above the sender's commit
+     * index. An acceptor votes at most AHEAD_SLOTS_MAX slots above that index. Twice that is
+     * allowed here, because a crash may set the index back.
      */
     private static boolean hasValidRuns(Promise promise) {
         long last = Math.max(promise.learned(), promise.from() - 1);

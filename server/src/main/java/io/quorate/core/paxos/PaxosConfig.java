@@ -37,7 +37,10 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
         public static final Bounds DEFAULTS =
                 new Bounds(512, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
 
-        /** The limit on an acceptor's unchosen values, and on its unapplied ones, in bytes. */
+        /**
+         * The most bytes of not yet chosen values that an acceptor holds. The same limit applies
+         * separately to the values that it has not yet applied.
+         */
         long backlogBytesMax() {
             return 2 * windowBytesMax;
         }
@@ -46,7 +49,10 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /** The largest clock rate error, in percent, under which leases are safe. */
     static final int DRIFT_PERCENT = 5;
 
-    /** The retransmission timeout: values are resent if a later response still lacks them. */
+    /**
+     * The retransmission timeout. Values are resent to an acceptor if, after this time, its
+     * response shows that it still lacks them.
+     */
     static final long RETRANSMIT_NANOS = 200_000_000;
 
     /** The largest command, which fits into a message and into a batch of the journal. */

@@ -88,7 +88,9 @@ final class PaxosContext {
         emit(new Effect.Send(to, message));
     }
 
-    /** Reads values back from the journal. Returns the ticket of the response, which is never 0. */
+    /**
+     * Starts reading values from the journal. Returns the id that the response will carry, never 0.
+     */
     long fetch(long first, long last, int bytesMax) {
         emit(new Effect.FetchEntries(++lastFetch, first, last, bytesMax));
         return lastFetch;

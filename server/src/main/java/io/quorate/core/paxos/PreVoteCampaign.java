@@ -42,8 +42,8 @@ final class PreVoteCampaign {
     private long deadlineNanos;
 
     /**
-     * The length of the current election wait; 0 for an immediate campaign. A wait of half an
-     * election timeout gets half of the extension for slow clusters, and so on.
+     * The length of the current wait before a campaign; 0 for an immediate campaign. In a slow
+     * cluster the election timeout is extended, and this wait is extended in the same proportion.
      */
     private long waitNanos;
 

@@ -21,7 +21,10 @@ final class Progress {
     private long sentLearned = -1;
     private long sentRound;
 
-    /** The commit index that the member must reach next. Timing that shows if it keeps up. */
+    /**
+     * The commit index that the member must reach next. The time that the member takes to reach it
+     * shows whether it keeps up.
+     */
     private long goal;
 
     private long goalSetNanos;
@@ -61,8 +64,8 @@ final class Progress {
     }
 
     /**
-     * Records that the member has sent a pre-vote poll. A member that has no leader polls again
-     * within two timeouts.
+     * Records a pre-vote request from the member. It counts as leaderless for two election
+     * timeouts, since a leaderless member would ask again within that time.
      */
     void polled() {
         pollsUntilNanos = context.inTimeouts(2);

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  */
 final class ProgressTracker {
 
-    /** For how many timeouts after a change the removed members are still notified of it. */
+    /** For how many election timeouts the leader keeps telling removed members of their removal. */
     private static final int REMOVED_TIMEOUTS = 10;
 
     private final PaxosContext context;
@@ -77,12 +77,18 @@ final class ProgressTracker {
         return nodes;
     }
 
-    /** Whether this node and the peers that meet a condition overlap every election quorum. */
+    /**
+     * Whether this node plus the peers that meet a condition are enough to block any election,
+     * because every election quorum includes one of them.
+     */
     boolean blockElections(Predicate<Progress> holds) {
         return learner.quorums().isQuorum(Purpose.READ, selfAnd(holds));
     }
 
-    /** How far each other member has learned. */
+    /**
+     * For each other member, the slot up to which it has learned the chosen values, capped at this
+     * node's own.
+     */
     SortedMap<NodeId, Long> learned() {
         var slots = new TreeMap<NodeId, Long>();
         for (Progress peer : all()) {

@@ -32,7 +32,9 @@ import java.util.random.RandomGenerator;
  */
 final class Proposer {
 
-    /** A ballot whose leader has stepped down, and how far the node had learned then. */
+    /**
+     * A ballot that this node led until it stepped down, and the node's commit index at that time.
+     */
     private record Suspended(Leadership ballot, long learned) {}
 
     final LeadershipTransfer transfer;
@@ -85,7 +87,10 @@ final class Proposer {
         campaign.resetTimer();
     }
 
-    /** Stops leading. With a small write quorum, keeps the ballot so that it can be resumed. */
+    /**
+     * Stops leading. If the write quorum is less than a majority (Flexible Paxos), remembers the
+     * ballot, so that this node can resume it if no new leader can be elected.
+     */
     void stepDown(String why) {
         Optional<Leadership> resumable =
                 leading().filter(_ -> Quorums.isFlexible(roles.learner().members()));
@@ -94,11 +99,12 @@ final class Proposer {
     }
 
     /**
-     * After a failed pre-vote, resumes this node's previous ballot if a write quorum of acceptors
-     * has promised no later one.
+     * Leads again in the ballot from which this node stepped down, without a new phase 1. This is
+     * safe if the pre-vote responses show a write quorum that has promised no later ballot.
      */
     private boolean tryResume() {
-        // Do not resume if values were learned meanwhile: they may differ from this ballot's.
+        // Do not resume the ballot if this node has learned chosen values since it stepped down:
+        // they may differ from the values that the ballot proposed.
         suspended = suspended.filter(it -> it.learned() == roles.learner().learned());
         if (suspended.isEmpty() || !campaign.isPolling() || !mayLead()) return false;
         Leadership ballot = suspended.get().ballot();
@@ -179,7 +185,10 @@ final class Proposer {
         if (ballot.isFinished()) startOver("the members have changed");
     }
 
-    /** Steps down once the leader has applied its own removal, and so answered all callers. */
+    /**
+     * Steps down once this leader has applied its own removal from the voters. By then it has
+     * answered all its callers.
+     */
     void applied(long slot) {
         if (leadership.isEmpty()) return;
         Leadership ballot = leadership.get();
@@ -211,7 +220,10 @@ final class Proposer {
         if (context.isDue(roles.stickiness().leasesEndNanos())) campaign.beginSoon(why);
     }
 
-    /** Called before learning values from a peer. Abandons a ballot that disagrees with them. */
+    /**
+     * Called before this node learns chosen values from a peer. If they conflict with this node's
+     * own proposals, it abandons its ballot.
+     */
     void learns(List<Entry> chosen) {
         if (isInPhase2() && !chosen.stream().allMatch(leadership.get()::agreesWith))
             startOver("another ballot has chosen its slots");

@@ -40,7 +40,10 @@ final class Reconfiguration {
     /** The response to send once the first membership entry of the requested change is chosen. */
     private Optional<Effect.Reconfigured> response = Optional.empty();
 
-    /** Whether the write quorum is changing. If so, the response waits for the last step. */
+    /**
+     * Whether the requested change alters the write quorum. If so, the response is sent only after
+     * the change's last membership entry is durable, not after its first.
+     */
     private boolean changesWriteQuorum;
 
     Reconfiguration(Roles roles, ProgressTracker peers, Commander commander) {

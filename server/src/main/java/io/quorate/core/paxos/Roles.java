@@ -3,7 +3,7 @@ package io.quorate.core.paxos;
 import io.quorate.core.engine.Incarnations;
 import io.quorate.core.engine.RecoveredState;
 
-/** The parts of a node that outlive every ballot. */
+/** The Paxos components that a node keeps across ballots, such as its acceptor and learner. */
 record Roles(
         PaxosContext context,
         StableStorage storage,
@@ -35,7 +35,10 @@ record Roles(
                 new Incarnations());
     }
 
-    /** Starts the parts. Called once, in the first step, when the clock is available. */
+    /**
+     * Starts the acceptor and its helpers. Called once, in the engine's first step, when the clock
+     * is available.
+     */
     void start() {
         stickiness.start();
         acceptor.start();

@@ -53,8 +53,8 @@ final class Scout {
     private List<Entry> fetched = List.of();
 
     /**
-     * Promises the ballot locally. That is durable before any Prepare is sent, so a restarted node
-     * never reuses a round.
+     * Makes this node's own acceptor promise the ballot. The promise is durable before any Prepare
+     * is sent, so a restarted node never reuses a round.
      */
     Scout(Roles roles, Ballot ballot, long transferRound) {
         this.roles = roles;
@@ -102,10 +102,10 @@ final class Scout {
     }
 
     /**
-     * Advances phase 1 as far as possible.
+     * Advances Paxos phase 1 as far as possible.
      *
-     * @return once phase 1 is complete, the values that the proposer must propose. They end at the
-     *     first membership entry, because this quorum knows nothing about the slots above it
+     * @return once phase 1 is complete, the values that the proposer must propose. The list stops
+     *     at the first membership change, because later slots need a quorum of the new members
      */
     Optional<List<Entry>> advance() {
         if (!roles.acceptor().isPromiseDurable()) return Optional.empty();

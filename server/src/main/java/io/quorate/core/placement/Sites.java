@@ -17,13 +17,14 @@ import java.util.function.Predicate;
 
 /**
  * Maps each member to its site (data center), once any member is configured with one. Failover to a
- * site needs a majority of that site's members. So a site changes by one member at a time, and its
- * majorities before and after a change overlap.
+ * site needs a majority of that site's members. So a site changes by one member at a time, which
+ * makes its old and new majorities overlap.
  *
  * @param version grows by one with each change
  * @param timeoutNanos a node serves only while a majority of each site has answered it within this
- *     time; 0 if that is off
- * @param firstEpoch the cluster's epoch before its first promotion; empty until then
+ *     time; 0 turns that rule off
+ * @param firstEpoch the cluster's epoch (restore and failover count) before its first site
+ *     failover; empty until then
  */
 public record Sites(
         long version,
@@ -71,18 +72,19 @@ public record Sites(
     }
 
     /**
-     * The next step from the recorded sites toward the configured ones; empty if there is none now.
-     * A site changes again only once a majority of it has stored this version, and only nodes that
-     * have stored it can join a site.
+     * The next version of the assignment of nodes to sites, one step closer to the configured one;
+     * empty if no step is possible now. A site may change only once a majority of its nodes have
+     * stored the current version. A node may join a site only once it has stored that version too.
      *
      * @param wanted the configured site of each member
-     * @param hasStored whether a node has this version on its disk
+     * @param hasStored whether a node has the current version on its disk
      */
     public Optional<Sites> next(
             Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
         Set<String> changeable = names();
-        // Do not wait for removed nodes to store this version: they may never respond again, and
-        // they take part in no failover.
+        // A site may change only once a majority of it has stored this version of the site list.
+        // Count removed nodes as having stored it: they may never respond, and take part in no
+        // failover.
         changeable.removeIf(
                 site -> !isMajority(site, hasStored.or(node -> !wanted.containsKey(node))));
         Predicate<String> mayChange = site -> changeable.contains(site) || members(site).isEmpty();
@@ -103,7 +105,10 @@ public record Sites(
         return Optional.of(new Sites(version + 1, next, wantedTimeoutNanos, firstEpoch));
     }
 
-    /** The sites after a promotion that ends an epoch and keeps only these members. */
+    /**
+     * The sites after the promotion of a standby site, which keeps only these members and ends the
+     * given epoch.
+     */
     public Sites promoted(Set<NodeId> members, long epoch) {
         var left = new TreeMap<>(byNode);
         left.keySet().retainAll(members);

@@ -1,5 +1,5 @@
 /**
- * Which nodes get the copies of a keyspace. This package must not know what a copy is. Start
- * reading at {@link io.quorate.core.placement.Placement}.
+ * Chooses the nodes that get the replicas of a keyspace. This package must not know how replication
+ * works. Start reading at {@link io.quorate.core.placement.Placement}.
  */
 package io.quorate.core.placement;

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
  * Keeps a recent commitIndex on the disk. Raft is safe without it (Figure 2), but a server that
  * restarts without a majority could not tell which of its entries it may apply.
  *
- * <p>Nothing waits for the record. A busy server piggybacks it on another write. An idle one writes
- * it once, at the same time as the node's other groups.
+ * <p>Nothing waits for commitIndex to be written. A busy server piggybacks it on another write. An
+ * idle server writes it once, at the same time as the node's other Raft groups write theirs.
  */
 final class CommitIndexRecorder {
 
@@ -20,7 +20,10 @@ final class CommitIndexRecorder {
 
     private long recorded;
 
-    /** From this time on, the next journal write includes commitIndex. Empty if it is unchanged. */
+    /**
+     * The time from which the next journal write also records commitIndex. Empty if commitIndex has
+     * not changed since it was last recorded.
+     */
     private OptionalLong dueNanos = OptionalLong.empty();
 
     CommitIndexRecorder(long recorded) {
@@ -34,7 +37,10 @@ final class CommitIndexRecorder {
         return nowNanos - overdueNanos() >= 0;
     }
 
-    /** Appends commitIndex to a journal write if it is due, after the entries that it covers. */
+    /**
+     * If it is time to persist commitIndex, adds it to {@code records}. It goes last, so that it
+     * follows the entries that it covers.
+     */
     void addIfDue(long nowNanos, long commitIndex, List<JournalRecord> records) {
         if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) return;
         records.add(new JournalRecord.Committed(commitIndex));

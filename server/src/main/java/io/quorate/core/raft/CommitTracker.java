@@ -19,7 +19,7 @@ final class CommitTracker {
     /** The size limit of one batch for the state machine. A single entry may exceed it. */
     static final int APPLY_BYTES_MAX = 4 << 20;
 
-    /** The bytes to keep cached of entries that all members have. Only a new member needs them. */
+    /** How many bytes of fully replicated entries stay cached. Only a new member needs them. */
     private static final int HELD_BY_ALL_BYTES_MAX = 32 << 10;
 
     private final RaftState state;
@@ -108,7 +108,9 @@ final class CommitTracker {
         applyingBytes = 0;
     }
 
-    /** Whether too many entries wait in the state machine. */
+    /**
+     * Whether too many bytes of entries were handed to the state machine and are not applied yet.
+     */
     boolean isApplyBehind() {
         return applyingBytes > withinShare(state.config.bounds().applyingBytesMax());
     }
@@ -174,7 +176,10 @@ final class CommitTracker {
         state.memory.unapplied().hold(state.log.unappliedBytes() + fetchedBytes);
     }
 
-    /** Requests an immediate wake-up if the next entries to apply can be read from the journal. */
+    /**
+     * Requests an immediate wake-up if committed entries wait to be applied, and a journal read for
+     * them can start now.
+     */
     void arm(Alarm alarm) {
         boolean hasMore = applyingIndex < Math.min(state.commitIndex(), state.log.durableIndex());
         if (hasMore && !isStateDiscarded && mayFetch()) alarm.atOnce();

@@ -100,8 +100,8 @@ final class Election {
     }
 
     /**
-     * Stops waiting for the leader, so this node votes again and campaigns soon, unless it has
-     * granted a leader lease that still holds.
+     * Treats the leader as dead, so that this node grants votes again and campaigns soon. That does
+     * not happen while a leader lease that this node granted is still valid.
      */
     void campaignSoon(String reason) {
         slackQuarters = 0;
@@ -113,7 +113,10 @@ final class Election {
         why = reason;
     }
 
-    /** Forgets the live leader, after this node has stepped down or entered a new term. */
+    /**
+     * Stops treating the last known leader as alive. Called after this node has stepped down or
+     * entered a new term.
+     */
     void clearLeader() {
         state.blocksElection = false;
         isLeaderLive = false;
@@ -254,7 +257,10 @@ final class Election {
         return Optional.empty();
     }
 
-    /** RequestVote RPC, receiver (Figure 2). The caller has already applied the term rule. */
+    /**
+     * Handles a RequestVote RPC (Raft, Figure 2). The caller has already checked whether the
+     * request's term makes this node a follower in a newer term.
+     */
     void receive(NodeId from, RequestVote request) {
         boolean isGranted = whyNotVote(from, request).isEmpty();
         if (isGranted) {
@@ -283,9 +289,10 @@ final class Election {
     }
 
     /**
-     * "if a server receives a RequestVote request within the minimum election timeout of hearing
-     * from a current leader, it does not update its term or grant its vote" (thesis 4.2.3). A
-     * leader hears from a quorum, or it steps down.
+     * Whether this node ignores candidates because a leader is alive: "if a server receives a
+     * RequestVote request within the minimum election timeout of hearing from a current leader, it
+     * does not update its term or grant its vote" (thesis 4.2.3). Always true on a leader, since
+     * one that does not hear from a quorum steps down.
      */
     boolean isSticky() {
         if (state.isLeader()) return true;
@@ -300,12 +307,18 @@ final class Election {
         return request.isTransfer() || !isSticky();
     }
 
-    /** Whether a leader may still hold a lease from this server, even from before a restart. */
+    /**
+     * Whether a leader lease that this server granted, perhaps before a restart, may still be
+     * valid.
+     */
     private boolean isBoundByLease() {
         return hasPromised() || state.leasePromise.binds(state.nowNanos());
     }
 
-    /** Whether leases are on and a leader was heard from within the election timeout. */
+    /**
+     * Whether this node has promised the leader not to vote: leader leases are on, and it heard
+     * from a leader within the election timeout.
+     */
     private boolean hasPromised() {
         return state.config.isLeaseOn() && isLeaderRecent(0);
     }

@@ -23,7 +23,10 @@ final class Follower {
     private final CommitTracker commitTracker;
     private Optional<Acknowledgement> waiting = Optional.empty();
 
-    /** The term and ReadIndex round last acknowledged. Only a newer round is answered early. */
+    /**
+     * The term and ReadIndex round last acknowledged. Only a newer round gets an extra response
+     * that does not wait for the disk.
+     */
     private long ackedTerm;
 
     private long ackedRound;
@@ -123,8 +126,8 @@ final class Follower {
     }
 
     /**
-     * The index up to which the logs are known to match because those entries are committed:
-     * commitIndex if the message begins below it, else 0.
+     * The commit index if the message's prevLogIndex is below it, else 0. Committed entries are
+     * known to match the leader's log, so they need no check.
      */
     private long committedMatch(AppendEntries message) {
         return message.prevLog().index() < state.commitIndex() ? state.commitIndex() : 0;
@@ -183,8 +186,9 @@ final class Follower {
     }
 
     /**
-     * A success response. With leases on, it promises to elect nobody for an election timeout from
-     * the message's arrival. {@link Election} keeps this promise.
+     * A success response to AppendEntries. With leader leases on, this node promises in it to vote
+     * for nobody for one election timeout after the request arrived. {@link Election} keeps this
+     * promise.
      */
     private AppendEntriesReply success(Acknowledgement claim, long matchIndex) {
         var reply = AppendEntriesReply.success(claim.term(), matchIndex, claim.round());

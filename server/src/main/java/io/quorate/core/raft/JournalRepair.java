@@ -29,7 +29,10 @@ final class JournalRepair {
         return hole.isPresent();
     }
 
-    /** The first term in which a server with lost journal records cannot have voted. */
+    /**
+     * The lowest term above all terms in which the lost journal records may have held a vote; 0 if
+     * no records were lost.
+     */
     static long firstTerm(Optional<JournalHole> hole) {
         return hole.isPresent() ? hole.get().round() + 1 : 0;
     }

@@ -51,7 +51,10 @@ final class LeaderLease implements ReadRounds.Lease {
         return (int) (round % ROUNDS_MAX);
     }
 
-    /** Extends the lease: a follower has promised, in this round, not to vote for this long. */
+    /**
+     * Extends the leader's lease. In its response to this heartbeat round, the follower has
+     * promised not to vote for {@code promiseNanos}.
+     */
     void promised(Progress follower, long round, long promiseNanos) {
         if (promiseNanos <= 0 || round <= 0 || round > lastRound) return;
         if (lastRound - round >= ROUNDS_MAX) return;

@@ -51,10 +51,12 @@ final class LeadershipTransfer {
     private final Replication replication;
     private final TransfereeOrder transfereeOrder;
 
-    /** The transfer while this node still leads. */
+    /** The leadership transfer in progress. Set only while this node is still the leader. */
     private Optional<ActiveTransfer> active = Optional.empty();
 
-    /** The transfer when this node has stopped leading, and the next leader is not known yet. */
+    /**
+     * A transfer in its last phase: this node has stepped down, and waits to learn the new leader.
+     */
     private Optional<AwaitedLeader> awaiting = Optional.empty();
 
     private long timeoutNowTerm;
@@ -199,7 +201,7 @@ final class LeadershipTransfer {
         active = Optional.empty();
     }
 
-    /** Completes the awaited transfer, now that the next leader is known. */
+    /** Reports the new leader to the leadership transfer request that waits for it, if any. */
     void leaderKnown(NodeId leader) {
         if (awaiting.isEmpty()) return;
         long request = awaiting.get().request();

@@ -29,10 +29,11 @@ final class MembershipHistory {
     }
 
     /**
-     * A snapshot has replaced the log up to an index. Its membership replaces those of the log up
-     * to there, committed or not. Later ones in the log stay.
+     * Records that a snapshot has replaced the log up to an index. The snapshot's membership
+     * replaces all memberships up to that index, committed or not. Later ones stay if they are
+     * still in the log.
      *
-     * @param members empty if no entry up to the index ever changed the group's first membership
+     * @param members the snapshot's membership; empty if the group still had its initial one
      * @param lastIndex the current end of the log
      */
     void rebase(long index, Members members, long lastIndex) {
@@ -50,9 +51,9 @@ final class MembershipHistory {
     }
 
     /**
-     * The entries from an index on were deleted.
+     * Forgets the memberships in the log entries from this index on, which were deleted.
      *
-     * @return whether another membership counts now
+     * @return whether the current membership has changed
      */
     boolean truncate(long from) {
         int before = known.size();

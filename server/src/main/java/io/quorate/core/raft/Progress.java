@@ -144,7 +144,10 @@ final class Progress {
         return !inflight.isEmpty() && nowNanos - waitingSinceNanos > nanos;
     }
 
-    /** Sets the alarm to the first moment at which {@link #hasWaitedLongerThan} holds. */
+    /**
+     * Sets the timer for the moment when the entries in flight count as possibly lost, which is
+     * when {@link #hasWaitedLongerThan} becomes true.
+     */
     void armLossCheck(Alarm alarm, long nanos) {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
@@ -264,7 +267,9 @@ final class Progress {
         return fetchTicket == ticket;
     }
 
-    /** The bytes in flight to the follower, with those that are being read for it. */
+    /**
+     * The bytes in flight to the follower, plus those being read from the journal to send to it.
+     */
     long inflightBytes() {
         return inflight.bytes() + (fetchTicket == NO_TICKET ? 0 : fetchBytes);
     }

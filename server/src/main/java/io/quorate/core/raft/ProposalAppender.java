@@ -22,9 +22,9 @@ final class ProposalAppender {
     }
 
     /**
-     * "If command received from client: append entry to local log" (Figure 2, leaders). If one
-     * exceeds the limit, all later ones are refused too, because they may have to take effect after
-     * it.
+     * "If command received from client: append entry to local log" (Figure 2, leaders). If a
+     * proposal is refused for overload, the rest of the list is refused too, because they may have
+     * to take effect after it.
      */
     void propose(List<Proposal> proposals) {
         if (!state.isLeader()) {
@@ -55,8 +55,9 @@ final class ProposalAppender {
     }
 
     /**
-     * Whether a command fits the limits. One that is too large to send is also reported as
-     * overload. It has no error of its own, because callers enforce far lower size limits.
+     * Whether a command fits the limits. If not, it is refused as overload, even if it is simply
+     * too large to send. That case needs no error of its own, because callers enforce far lower
+     * size limits.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

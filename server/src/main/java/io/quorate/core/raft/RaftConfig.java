@@ -31,7 +31,7 @@ public record RaftConfig(
 
     /** Whether linearizable reads may depend on the members' clocks. */
     public enum ReadLease {
-        /** A round of messages confirms every read. */
+        /** No leader lease: each linearizable read waits until a quorum confirms the leader. */
         OFF,
         /** Reads need no round of messages while a quorum has promised to elect nobody. */
         ON
@@ -93,7 +93,7 @@ public record RaftConfig(
     private static final int MIB = 1 << 20;
 
     /**
-     * @throws IllegalArgumentException if a time cannot work
+     * @throws IllegalArgumentException if an interval or timeout is out of range
      */
     public RaftConfig {
         require(heartbeatNanos > 0, "the heartbeat interval is positive");

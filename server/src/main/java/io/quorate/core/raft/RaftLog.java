@@ -210,7 +210,8 @@ final class RaftLog {
             unloaded.beginAfter(to);
             appliedIndex = to.index();
             durableIndex = Math.max(durableIndex, to.index());
-            // Resetting the log on disk loses nothing: no later entry was submitted yet.
+            // No entry after the snapshot was sent to the disk yet, so the log on disk can be reset
+            // without losing anything.
             if (unsubmittedFrom <= to.index()) rebaseDisk(to);
         } else {
             Arrays.fill(ring, null);
@@ -249,7 +250,10 @@ final class RaftLog {
         return bytes;
     }
 
-    /** Evicts durable entries, applied or not, while the state machine awaits a snapshot. */
+    /**
+     * Shrinks the entry cache while the state machine awaits a snapshot. Evicts entries that are on
+     * disk, even if they are not applied yet.
+     */
     void unload(long bytesMax) {
         while (cachedBytes > bytesMax && base.index() < durableIndex) {
             if (unloaded.isEmpty()) unloaded.beginAfter(base);
@@ -305,7 +309,10 @@ final class RaftLog {
         return cachedBytes - unappliedBytes;
     }
 
-    /** Evicts applied entries up to an index from memory, until they fit the size limit. */
+    /**
+     * Evicts the oldest applied entries from memory until the remaining applied ones fit in {@code
+     * bytesMax}. Evicts none after the index {@code upTo}.
+     */
     void trim(long bytesMax, long upTo) {
         while (appliedBytes() > bytesMax && base.index() < Math.min(upTo, appliedIndex))
             dropFirst();
@@ -317,7 +324,7 @@ final class RaftLog {
         return cut(from, to);
     }
 
-    /** As many entries from an index on as fit into the bytes, but at least one. */
+    /** As many entries as fit into {@code bytesMax}, starting at {@code from}, but at least one. */
     Slice sliceWithin(long from, int bytesMax) {
         if (lastSlice != null
                 && lastSlice.from() == from
@@ -329,8 +336,9 @@ final class RaftLog {
     }
 
     /**
-     * The last index, up to a limit, of a batch that fits the size limit; the first entry always
-     * fits. Returns {@code from - 1} if that entry is not in memory.
+     * The last index of a batch that starts at {@code from}, ends no later than {@code limit}, and
+     * fits in {@code bytesMax}. The first entry is included whatever its size. Returns {@code from
+     * - 1} if the first entry is not in memory.
      */
     long endWithin(long from, long limit, int bytesMax) {
         if (!holds(from)) return from - 1;

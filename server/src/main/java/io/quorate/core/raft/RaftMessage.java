@@ -88,9 +88,9 @@ public sealed interface RaftMessage extends PeerMessage {
      * @param round the ReadIndex heartbeat round of the acknowledged message
      * @param rejectedIndex if not successful: the message's prevLogIndex; 0 if its term was stale
      * @param agreement if not successful: the last entry at which the logs may still agree. It is
-     *     the follower's last entry with at most the rejected index and term
-     * @param promiseNanos the lease: for how long after receiving the message the follower votes
-     *     for nobody but the target of a leadership transfer; 0 if none
+     *     the follower's last entry whose index and term do not exceed prevLogIndex and prevLogTerm
+     * @param promiseNanos the leader lease: for this long after receiving the message, the follower
+     *     votes for nobody but the target of a leadership transfer; 0 if none
      */
     record AppendEntriesReply(
             long term,
@@ -116,7 +116,10 @@ public sealed interface RaftMessage extends PeerMessage {
                     term, success, matchIndex, round, rejectedIndex, agreement, nanos);
         }
 
-        /** A response replaces an earlier one if its match index and its round are no lower. */
+        /**
+         * A successful response makes an earlier one of the same term unnecessary, if its match
+         * index and its heartbeat round are at least as high.
+         */
         @Override
         public boolean replaces(PeerMessage earlier) {
             return earlier instanceof AppendEntriesReply before

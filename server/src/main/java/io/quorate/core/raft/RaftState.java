@@ -64,7 +64,10 @@ final class RaftState {
     private long commitIndex;
     private long committedAtNanos;
 
-    /** Commits up to this index are sent to followers at once, as they are waiting for them. */
+    /**
+     * A follower that does not know this index is committed is told at once, without the usual
+     * short delay, because other members are waiting for it.
+     */
     long announcedIndex;
 
     RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
@@ -243,7 +246,10 @@ final class RaftState {
         return !isHardStateChanged && hardStateTicket <= effects.persistedTicket();
     }
 
-    /** Takes a role. "at most one leader can be elected in a given term" (section 5.2). */
+    /**
+     * Changes this server's role, and checks that "at most one leader can be elected in a given
+     * term" (section 5.2).
+     */
     void become(Role next, Optional<NodeId> nextLeader) {
         if (nextLeader.isPresent() && !nextLeader.equals(leaderOfTerm)) {
             InvariantViolation.require(

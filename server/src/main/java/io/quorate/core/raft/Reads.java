@@ -25,7 +25,10 @@ final class Reads {
     private long termStartIndex;
 
     /**
-     * @param firstContext seeds the request ids; random, and new at each start
+     * Creates the handler of linearizable reads.
+     *
+     * @param firstContext seeds the ids of ReadIndex requests to the leader; random, and new at
+     *     each start
      */
     Reads(RaftState state, Replication replication, LeaderLease lease, long firstContext) {
         this.state = state;
@@ -91,7 +94,10 @@ final class Reads {
         return rounds.lastRound();
     }
 
-    /** Begins a round for the reads that have arrived, once the term's first entry is committed. */
+    /**
+     * Begins a heartbeat round that confirms leadership for the waiting reads, but only once the
+     * first entry of this term is committed.
+     */
     void beginRound() {
         if (state.commitIndex() >= termStartIndex) rounds.beginRound(state.commitIndex());
         rounds.renewLease();

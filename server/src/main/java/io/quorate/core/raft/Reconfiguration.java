@@ -34,12 +34,15 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A requested membership change that waits for the previous membership entry to commit.
-     * Normally it would be refused, but that entry only records the members' data directory ids.
+     * A membership change that waits for the previous membership entry to commit. A change is
+     * normally refused in that case. It waits instead if the entry only records data directory ids.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
-    /** The index of this leader's last entry that only recorded data directory ids; 0 if none. */
+    /**
+     * The index of this leader's last membership entry whose only change was to record the ids of
+     * members' data directories; 0 if there is none.
+     */
     private long recordIndex;
 
     private long termStartIndex;
@@ -73,8 +76,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Begins a membership change or refuses it. The change first waits for any uncommitted entry
-     * that only records data directory ids.
+     * Begins a membership change or refuses it. If the uncommitted membership entry only records
+     * the ids of the members' data directories, the change waits for it to commit instead.
      */
     void propose(long request, TargetMembership target) {
         if (isRecording() && deferred.isEmpty())

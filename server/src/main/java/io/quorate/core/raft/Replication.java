@@ -50,8 +50,8 @@ final class Replication {
     }
 
     /**
-     * Sets the members that get the log. New ones get it from its beginning, and removed ones until
-     * they know that they were removed.
+     * Sets the members to which the log is replicated. For a new member, replication starts at
+     * index 1. For a removed member, it continues until the member knows of its removal.
      */
     void follow(Members members) {
         var gone = new TreeSet<>(followers.keySet());
@@ -126,7 +126,10 @@ final class Replication {
         return quietNanos < state.config.electionTimeoutNanos();
     }
 
-    /** AppendEntries RPC, results (Figure 2, "If successful", "If AppendEntries fails"). */
+    /**
+     * Handles a follower's AppendEntries response (Raft paper, Figure 2, "If successful" and "If
+     * AppendEntries fails").
+     */
     void receive(NodeId from, AppendEntriesReply reply, LeaderLease lease) {
         Optional<Progress> sender = findSender(from);
         if (sender.isEmpty()) return;
@@ -181,7 +184,8 @@ final class Replication {
     void turnEnds(long round, long heldByAll) {
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            // Groups share the in-flight budget, so free it if the follower has gone silent.
+            // All groups share one budget for bytes in flight, so release a silent follower's
+            // share.
             inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;
@@ -317,7 +321,8 @@ final class Replication {
         }
         for (Progress removed : removedFollowers.ongoing()) {
             if (!removed.isFetchingUnder(ticket)) continue;
-            // A removed member gets no snapshot. It learns of its removal if it asks for votes.
+            // If the journal no longer has the entries, give up: a removed member gets no snapshot.
+            // It learns of its removal when it asks for votes.
             removed.fetchEnded();
             if (entries.isEmpty()) removedFollowers.end(removed.peer);
             else sendFetched(removed, entries, round, heldByAll);
@@ -325,8 +330,8 @@ final class Replication {
     }
 
     /**
-     * Handles the end of a snapshot transfer. Success is not an acknowledgement: the leader still
-     * has to probe whether the logs agree there.
+     * Handles the end of a snapshot transfer. Success does not acknowledge any entry: the leader
+     * must still probe whether the follower's log matches at the snapshot's last index.
      */
     void snapshotEnded(NodeId to, Optional<LogId> base) {
         Progress follower = followers.get(to);

@@ -24,7 +24,7 @@ final class UnloadedEntries {
         return lastIndexes.isEmpty();
     }
 
-    /** The last entry before those that are only on disk. Its term is known too. */
+    /** The term and index of the entry just before those that are only on disk. */
     LogId before() {
         return before;
     }

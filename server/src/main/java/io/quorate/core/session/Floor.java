@@ -5,9 +5,9 @@ package io.quorate.core.session;
  * names the position that it requires, and a replica knows the one that it has reached. All keys
  * share one revision counter, so every session guarantee is a comparison of two positions.
  *
- * @param epoch how often the state had been restored from a snapshot. Revisions of different epochs
- *     are unrelated
- * @param revision of the state
+ * @param epoch a number that rises at each restore or disaster failover. Revisions of different
+ *     epochs are unrelated
+ * @param revision the state's revision within that epoch
  */
 public record Floor(long epoch, long revision) implements Comparable<Floor> {
 
@@ -18,7 +18,10 @@ public record Floor(long epoch, long revision) implements Comparable<Floor> {
         return byEpoch != 0 ? byEpoch : Long.compare(revision, other.revision);
     }
 
-    /** Whether this position is in the required one's epoch, and at or after its revision. */
+    /**
+     * Whether this position has the same epoch as {@code demanded}, and at least its revision. The
+     * epoch rises at each restore or disaster failover.
+     */
     public boolean hasReached(Floor demanded) {
         return epoch == demanded.epoch && revision >= demanded.revision;
     }
@@ -31,7 +34,7 @@ public record Floor(long epoch, long revision) implements Comparable<Floor> {
         return epoch > other.epoch;
     }
 
-    /** The revision, and the epoch unless it is the first, for messages. */
+    /** The text for messages, such as "revision 7 of epoch 2". Epoch 0 is left out. */
     @Override
     public String toString() {
         return "revision " + revision + (epoch == 0 ? "" : " of epoch " + epoch);

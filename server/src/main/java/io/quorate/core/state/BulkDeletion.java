@@ -27,14 +27,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One {@link Command.BulkDelete}, applied in steps of bounded time and memory. No other entry is
- * applied between them. The first steps measure the range, and the next copy its versions into the
- * history, under the next revision. The last is an ordinary batch that removes the range and
+ * Applies one {@link Command.BulkDelete} in steps of bounded time and memory. No other entry is
+ * applied between them. The first steps measure the range. Further steps copy its versions into the
+ * history, under the next revision. The last step is an ordinary batch that removes the range and
  * advances to that revision.
  *
  * <p>No reader looks beyond the current revision, so nothing is visible before the last step. After
- * a crash or a snapshot install, the entry is replayed and writes the same history. Only a restored
- * backup continues without the entry, so {@link RestoreEpoch} removes the copied rows.
+ * a crash or a snapshot install, the entry is replayed and writes the same history. If a backup
+ * taken midway is restored, the entry is not replayed, so {@link RestoreEpoch} removes the copied
+ * rows.
  */
 final class BulkDeletion {
 
@@ -82,7 +83,7 @@ final class BulkDeletion {
         else if (span.isEmpty()) phase = Phase.READY;
     }
 
-    /** Whether only {@link #finish} is left. */
+    /** Whether all steps of the deletion are done except {@link #finish}. */
     boolean isReady() {
         return phase == Phase.READY;
     }
@@ -136,7 +137,10 @@ final class BulkDeletion {
         return true;
     }
 
-    /** Adds the removal to an empty batch. May be repeated if the store refuses that batch. */
+    /**
+     * The last step: adds the deletion of the key range to an empty batch. May be called again if
+     * the store refuses that batch.
+     */
     Outcome finish(StoreBatch batch) {
         if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
         if (copied == 0) return new Outcome.Deleted(state.pending().revision(), 0);

@@ -215,9 +215,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Expires due leases under one revision, as many as one log entry may. The first lease may lose
-     * as many keys as in a revoke. Each later one either ends completely or waits for the next
-     * entry. A lease's keys stay while a transaction locks any of them.
+     * Expires as many due leases as one log entry may, all under one revision. Of the first lease,
+     * it deletes as many keys as a revoke would. Each later lease either loses all its keys or
+     * waits for the next entry. A lease's keys stay while a transaction locks any of them.
      */
     void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
         if (entryRules == ApplyRules.OF_VERSION_1) {
@@ -247,7 +247,10 @@ final class CommandExecutor {
         entryChanges.commit(batch);
     }
 
-    /** A lease's keys with their versions, as many as one log entry may read. */
+    /**
+     * The keys attached to a lease, with their rows. The list is incomplete if there are more than
+     * may be read while one log entry is applied.
+     */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
 
     private boolean isLocked(Attached keys) {
@@ -255,9 +258,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Whether a two-phase commit may lock this key; checked only in the dry run for its vote. A key
-     * with an expired lease is refused: locks delay its removal, so overlapping transactions could
-     * keep it alive forever.
+     * Whether a two-phase commit may lock this key. It is checked only in the trial run that
+     * decides this group's vote. A key whose lease has expired is refused: locks delay the key's
+     * removal, so overlapping transactions could keep it alive forever.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;
@@ -315,8 +318,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Removes rows of a deleted keyspace, up to the limit of one entry. No client can see these
-     * rows, so this is no change and has no revision.
+     * Removes as many rows of a deleted keyspace as one log entry may. No client can see these
+     * rows, so removing them creates no revision.
      */
     void removeRows(int keyspace, ApplyRules entryRules) {
         entryChanges.begin();
@@ -378,7 +381,10 @@ final class CommandExecutor {
         return new Outcome.Put(entryChanges.revision(), previous.map(it -> it.version().copied()));
     }
 
-    /** Returns the id of a new lease for one key's TTL. It is granted if the command succeeds. */
+    /**
+     * Returns the id of a new lease for one key's TTL. The lease is granted only if the command
+     * succeeds.
+     */
     private long newTtlLease(long ttlNanos) {
         if (rules == ApplyRules.OF_VERSION_1
                 && !leases.hasCapacityFor(ttlLeases.size() + 1, rules, owner)) {
@@ -445,8 +451,9 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        // Skip the check once this group has voted yes in two-phase commit: a keyspace in which the
-        // transaction found no keys may have been deleted since.
+        // Do not check that the keyspace exists once this group has voted yes in two-phase commit.
+        // The vote must hold, and a keyspace in which the transaction found no keys may have been
+        // deleted since.
         if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;
@@ -465,7 +472,10 @@ final class CommandExecutor {
         }
     }
 
-    /** Passes a key to a visitor if the entry may read it. Returns whether to continue. */
+    /**
+     * Passes a key to the visitor, unless the log entry has used up its read budget or may not lock
+     * the key. Returns whether to continue the scan.
+     */
     private boolean offer(Bytes row, VersionRow live, EntryChanges.Visitor visitor) {
         return budget.countRead(live.size()) && mayLock(live) && visitor.visit(row, live);
     }

@@ -50,12 +50,18 @@ final class EntryBudget {
         keysMax = ofKeys;
     }
 
-    /** Gives overwritten and deleted values their own, higher limit, unless they are returned. */
+    /**
+     * Counts overwritten and deleted values against a separate, higher size limit. Values that the
+     * command returns to the client still count against the normal limit too.
+     */
     void countEndedApart() {
         endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;
     }
 
-    /** Starts an entry without limits: a two-phase commit whose dry run already met them. */
+    /**
+     * Starts an entry that has no limits on keys or bytes. Used for the commit step of a two-phase
+     * commit, whose dry run has already checked the limits.
+     */
     void beginUnlimited() {
         begin(ApplyRules.OF_VERSION_1);
         keysMax = Integer.MAX_VALUE;
@@ -71,15 +77,15 @@ final class EntryBudget {
         return rejection;
     }
 
-    /** Counts one more key of a range. Returns whether the entry may continue. */
+    /** Counts one more key of a range. Returns whether the log entry is still within its limits. */
     boolean countKey() {
         if (++keys > keysMax) reject(new Rejection.TooManyKeys(keysMax));
         return rejection.isEmpty();
     }
 
     /**
-     * Counts one more version that is read to be compared, counted or skipped. Returns whether the
-     * entry may continue.
+     * Charges the log entry for a key version that it reads only to compare, count or skip it.
+     * Returns whether the entry may continue to be applied.
      */
     boolean countRead(int size) {
         readBytes += size;
@@ -89,9 +95,9 @@ final class EntryBudget {
     }
 
     /**
-     * Counts one more version that is held in memory, because the entry supersedes or returns it.
-     * The first may have any size, so a single change is always possible. Returns whether the entry
-     * may continue.
+     * Counts a version of a key that the log entry holds in memory, to replace or return it. The
+     * first version may have any size, so that a single change is always possible. Returns whether
+     * the entry is still within its limits.
      */
     boolean countHeld(int size) {
         bytes += size;
@@ -111,8 +117,8 @@ final class EntryBudget {
     }
 
     /**
-     * Counts one more key that the entry removes, with its live version. Returns whether the entry
-     * may continue.
+     * Charges one deleted key and its current version to the log entry's budget. Returns whether
+     * the entry is still within its limits.
      */
     boolean countDeleted(Bytes row, VersionRow live, Previous previous) {
         deletedKeyBytes += row.size();

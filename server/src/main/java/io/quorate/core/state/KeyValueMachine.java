@@ -107,7 +107,9 @@ public final class KeyValueMachine {
     private RangeCounts counts;
     private BulkDeletion.Tables ofDeletions;
 
-    /** The bulk delete in progress for the next entry, if any. */
+    /**
+     * The bulk delete in progress, if any. It is the next entry to apply, and takes several steps.
+     */
     private Optional<BulkDeletion> deletion = Optional.empty();
 
     /** All tables, in the order of writing. The digest is last, since it covers the others. */
@@ -253,12 +255,12 @@ public final class KeyValueMachine {
         return version.committed();
     }
 
-    /** Whether this is the state of group 1. */
+    /** Whether this is the state of group 1, which also holds the cluster's list of keyspaces. */
     public boolean isOfFirstGroup() {
         return idBase == 0;
     }
 
-    /** The live leases that an owner can see, ascending. */
+    /** The ids of the live leases that a user may see, ascending. */
     public List<Long> leases(Owner owner) {
         return leases.all(owner);
     }
@@ -311,7 +313,10 @@ public final class KeyValueMachine {
         return txns;
     }
 
-    /** The keyspace directory after the last applied entry. It is empty outside group 1. */
+    /**
+     * The keyspace directory after the last applied entry. Only group 1 stores it, so it is empty
+     * in other groups.
+     */
     public Directory directory() {
         return directory.committed();
     }
@@ -347,9 +352,9 @@ public final class KeyValueMachine {
      *
      * @param entries consecutive entries, starting right after {@link #applied()}; about {@link
      *     Limits#APPLY_BYTES_MAX} at most
-     * @return one outcome for each applied entry; none after a step of a {@link BulkDeletion}.
-     *     Empty if the store cannot accept writes now. Nothing has then changed, and the caller
-     *     must retry later
+     * @return one outcome for each applied entry. The list is empty if the call only did one step
+     *     of an unfinished {@link BulkDeletion}. The Optional is empty if the store cannot accept
+     *     writes now: nothing has changed, and the caller must retry later
      */
     public Optional<List<Outcome>> apply(List<Entry> entries) {
         if (entries.isEmpty()) return Optional.of(List.of());
@@ -444,9 +449,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Called when a group is down to one member, which after a forced recovery may lack entries
-     * that other groups know of. Marks the group's copy of the permissions as outdated, and skips
-     * transaction numbers that the lost entries may have used.
+     * Called when a group is down to one member. After a forced recovery, that member may have lost
+     * log entries that other groups have already acted on. So this marks the group's copy of the
+     * permissions as outdated, and skips transaction numbers that the lost entries may have used.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
@@ -454,9 +459,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the cluster version. If that enables cross-group transactions on a sole surviving
-     * member, this also skips transaction numbers: the lost members may already have raised the
-     * version and used some.
+     * Raises the cluster version. If this enables cross-group transactions and only one member is
+     * left, it also skips a range of transaction numbers. The lost members may have raised the
+     * version earlier, and used those numbers.
      */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =
@@ -517,9 +522,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the revision to the next power of two at or above the requested one, which keeps such
-     * jumps few. Also ends the apply batch, because the next jump reads the list of earlier jumps
-     * from the store.
+     * Makes the revision jump to the next power of two at or above the requested one; rounding up
+     * keeps jumps rare. Also ends the apply batch, so that this jump is in the store before a later
+     * jump reads the list of jumps.
      */
     private Outcome skipTo(long revision) {
         long last = pending.revision();
@@ -579,7 +584,7 @@ public final class KeyValueMachine {
         return history.revision();
     }
 
-    /** The revisions that the state's history has skipped. */
+    /** The ranges of revision numbers that were skipped, for example at a restore or failover. */
     public RevisionJumps jumps() {
         return jumps;
     }

@@ -20,12 +20,16 @@ import io.quorate.core.store.StoreBatch;
  */
 public record NewEpoch(long number, long jump, int keyspacesJump) {
 
-    /** The least that a restore adds to the revision: eleven days at 100,000 writes a second. */
+    /**
+     * The least that a restore adds to the revision, to avoid reusing revisions issued after the
+     * backup. It equals eleven days of 100,000 writes a second.
+     */
     static final long RESTORE_JUMP_MIN = 100_000_000_000L;
 
     /**
-     * The least that a failover adds to the revision. Several failovers together add less than one
-     * restore, so a restored cluster does not reuse their revisions.
+     * The minimum by which a failover advances the revision. A restore from backup advances it by
+     * more than several failovers together, so a restored cluster does not reuse revisions that
+     * were issued after a failover.
      */
     static final long FAILOVER_JUMP_MIN = RESTORE_JUMP_MIN / 10;
 
@@ -35,17 +39,17 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final int FAILOVER_KEYSPACES_JUMP = RESTORE_KEYSPACES_JUMP / 10;
 
     /**
-     * The revision jumps by one of this many distances, so that two restores of one backup, or two
-     * promoted sites, are unlikely to use the same revisions. It is small enough that revisions
-     * stay exact in JSON after a thousand restores.
+     * A new epoch advances the revision by one of this many possible amounts. So two restores of
+     * one backup, or two promoted sites, are unlikely to use the same revisions. The number is
+     * small enough that revisions stay exact as JSON numbers after a thousand restores.
      */
     public static final int DISTANCES = 100;
 
     /**
-     * The epoch after a restore.
+     * The epoch that follows {@code ended} when a backup is restored.
      *
-     * @param clusterId the new cluster's id, which is effectively random, and the same on all its
-     *     members
+     * @param clusterId the new cluster's id, which picks how far revisions jump. It is effectively
+     *     random, and the same on all members
      */
     static NewEpoch ofRestore(long ended, long clusterId) {
         long jump = RESTORE_JUMP_MIN * (1 + Long.remainderUnsigned(clusterId, DISTANCES));
@@ -53,12 +57,12 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     }
 
     /**
-     * The epoch after a failover.
+     * The epoch that a disaster failover begins. Revisions jump ahead in each new epoch.
      *
-     * @param members the promoted site, or the one member left by recovery from a lost majority
+     * @param members the promoted site's members, or the one member left after a majority was lost
      */
     static NewEpoch ofFailover(long ended, Members members) {
-        // A group that missed whole epochs must also jump past their revisions.
+        // If this group missed earlier failovers, also skip the revision numbers used after those.
         long missed = (members.epoch() - ended - 1) * FAILOVER_JUMP_MAX;
         int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
         long spread = distance * (FAILOVER_JUMP_MAX - FAILOVER_JUMP_MIN) / DISTANCES;

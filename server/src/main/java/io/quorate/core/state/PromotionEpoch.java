@@ -16,8 +16,9 @@ import io.quorate.core.store.StoreBatch;
 import java.util.Optional;
 
 /**
- * Begins a {@link NewEpoch} at the membership entry that a site promotion, or recovery from a lost
- * majority, has written. The entry has a batch of its own, after which the state is loaded again.
+ * Begins a {@link NewEpoch} when applying the membership entry written by a standby site's
+ * promotion or by recovery from a lost majority. That entry is applied in a batch of its own, and
+ * then the state is reloaded from the store.
  */
 record PromotionEpoch(
         Store store,
@@ -29,9 +30,11 @@ record PromotionEpoch(
         TxnTable txns) {
 
     /**
-     * @param before the members before the entry, if an entry has ever changed them
-     * @param epoch the epoch that ends
-     * @param now the log time
+     * Starts the next epoch, when the log entry that promotes a standby site is applied.
+     *
+     * @param before the members before that entry; empty if no entry has ever changed them
+     * @param epoch the number of the epoch that ends; it rises at each restore or promotion
+     * @param now the time of the clock that the log replicates
      */
     void begin(Entry entry, Optional<Members> before, long epoch, long now, StoreBatch batch) {
         Members members = Members.of(entry);

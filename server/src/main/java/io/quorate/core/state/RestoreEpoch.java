@@ -27,19 +27,22 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Begins a {@link NewEpoch} when a backup is restored, which turns the saved state into that of a
- * new cluster. Log indexes jump as far as revisions, identically on every member.
+ * Turns the state from a backup into that of a new cluster, by beginning a {@link NewEpoch}. The
+ * revision jumps ahead, and the log index by the same amount, identically on every member.
  *
- * <p>The new state has no members and no digest reports. It has no registered clients, because they
- * may have received responses that the backup does not know. Open transactions across groups are
- * dropped, with their prepared parts.
+ * <p>The new state has no members and no digest reports. Clients' exactly-once registrations are
+ * dropped, because the clients may have received responses for writes that the backup lacks. Open
+ * transactions across groups are dropped, with their prepared parts.
  */
 final class RestoreEpoch {
 
     /** The most rows to delete in one write batch. */
     private static final int ROWS_PER_BATCH = 10_000;
 
-    /** The batch limit for history rows. It is lower, because these rows contain keys. */
+    /**
+     * The most history rows in one write batch. The limit is lower than for other rows, because
+     * history rows contain clients' keys, which can be large.
+     */
     private static final int HISTORY_ROWS_PER_BATCH = 500;
 
     private final Store store;
@@ -55,16 +58,19 @@ final class RestoreEpoch {
     }
 
     /**
-     * Begins the epoch.
+     * Turns the restored state into that of a new cluster, in a new epoch (restore generation).
      *
-     * @return false if the store cannot accept the writes; the epoch has then not begun, but
-     *     registered clients may be gone
+     * @return false if the store cannot accept the writes. The epoch is then unchanged, but the
+     *     client registrations may already be deleted
      */
     boolean begin() {
         return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
     }
 
-    /** Removes the history rows of a {@link BulkDeletion} that was unfinished in the backup. */
+    /**
+     * Removes the history rows written by a {@link BulkDeletion} that was still running when the
+     * backup was taken.
+     */
     private boolean removeUnfinishedHistory() {
         long revision = RowLayout.Applied.of(store).revision() + 1;
         ChangeId first = ChangeId.first(revision);
@@ -127,7 +133,8 @@ final class RestoreEpoch {
     }
 
     /**
-     * Keeps the users in group 1. Other groups drop their copy, which may have been saved later.
+     * Keeps the users and roles only in group 1, which owns them. Other groups drop their copy,
+     * because their part of the backup may be newer than group 1's.
      */
     private void restoreAccounts() {
         Optional<Bytes> row = store.meta(AccountTable.KEY);

@@ -24,8 +24,8 @@ import java.util.Optional;
  * Applies the log entries of transactions across groups. {@code docs/internals/two-phase-commit.md}
  * has the protocol.
  *
- * <p>A part cannot fail after a yes vote: its locks keep the rows that it read from changing, and
- * the space that it needs is reserved.
+ * <p>A group's part of a transaction cannot fail after the group has voted yes. Locks keep the rows
+ * that it read from changing, and the space that it needs is reserved.
  */
 record TwoPhaseCommit(
         TxnTable txns,
@@ -115,8 +115,9 @@ record TwoPhaseCommit(
             txns.finish(id, prepared.writers(), done.revision(), done.results());
         } else if (!txns.hasReleased(id)
                 && part.filter(PartState.Finished.class::isInstance).isEmpty()) {
-            // A forced recovery from a lost majority has dropped this group's vote and prepared
-            // operations. Report them as finished anyway, or the coordinator waits forever.
+            // A forced recovery from a lost majority has lost this group's vote and prepared
+            // operations. Report this group's part of the transaction as finished anyway, or the
+            // coordinator waits forever.
             txns.finish(id, List.of(), PartState.Finished.LOST, List.of());
         }
     }

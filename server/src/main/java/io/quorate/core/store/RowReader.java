@@ -97,7 +97,7 @@ public final class RowReader {
         return row.slice(at - count, at);
     }
 
-    /** The next bytes with their length before them, sharing the row's array. */
+    /** Reads the next length-prefixed bytes. The result shares the row's array. */
     public Bytes sized() {
         return take(intVarint());
     }
@@ -112,7 +112,11 @@ public final class RowReader {
         return choice(constants, "constant");
     }
 
-    /** Like {@link #choice(Object[])}. The noun names an unknown constant in the error. */
+    /**
+     * Reads an enum constant like {@link #choice(Object[])}.
+     *
+     * @param noun what the error message calls the value if it matches no constant
+     */
     public <T> T choice(T[] constants, String noun) {
         int position = unsignedByte();
         if (position < constants.length) return constants[position];
@@ -140,7 +144,7 @@ public final class RowReader {
         return map;
     }
 
-    /** The next list of at most one element. */
+    /** Reads an optional value, which is encoded as a list of zero or one elements. */
     public <T> Optional<T> optional(Supplier<T> element) {
         return list(1, element).stream().findFirst();
     }

@@ -30,7 +30,7 @@ public interface Store extends AutoCloseable {
         return get(ColumnFamily.META, key);
     }
 
-    /** Passes the key and value of each row of META in a half-open range to an action. */
+    /** Passes the key and value of each metadata row in a half-open key range to an action. */
     default void forEachMeta(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> action) {
         try (StoreView view = view();
                 StoreCursor rows = view.cursor(ColumnFamily.META, from, to)) {

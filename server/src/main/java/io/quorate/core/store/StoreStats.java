@@ -61,7 +61,8 @@ public record StoreStats(
             long compactionPendingBytes) {
 
         /**
-         * Adds two families' statistics, but takes the larger {@code newFiles}: it predicts stalls.
+         * Sums the statistics of two column families. For {@code newFiles} it takes the maximum,
+         * because the family with the most unmerged files decides when writes stall.
          */
         private Family plus(Family other) {
             return new Family(

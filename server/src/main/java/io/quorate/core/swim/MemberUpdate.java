@@ -38,7 +38,10 @@ public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers
         return incarnation - other.incarnation > 0;
     }
 
-    /** Merges two updates: the later incarnation wins, and within one, accusers add up. */
+    /**
+     * Merges two updates about a member. The one with the later incarnation wins. If the
+     * incarnations are equal, their lists of members that suspect it are combined.
+     */
     MemberUpdate merge(MemberUpdate other) {
         if (other.isLaterThan(this)) return other;
         if (other.incarnation != incarnation || !other.isAccusation()) return this;

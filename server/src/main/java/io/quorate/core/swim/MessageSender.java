@@ -28,8 +28,9 @@ final class MessageSender {
     }
 
     /**
-     * Refutes a suspicion of this member by raising its incarnation number above the suspected one,
-     * unless it is higher already. So the number never has to be persisted.
+     * Refutes a suspicion of this member by raising its incarnation number above the one in the
+     * suspicion, unless it is higher already. A restarted member recovers its number this way, so
+     * the number need not be persisted.
      */
     boolean refute(MemberUpdate update) {
         if (!update.isAccusation() || own.isLaterThan(update)) return false;

@@ -18,7 +18,10 @@ final class Prober {
 
     private static final int INDIRECT_PROBERS_MAX = 3;
 
-    /** The most probes in a row to skip for an active member. The next checks that UDP works. */
+    /**
+     * Probes of a member are skipped while its other traffic shows that it is alive. After this
+     * many skips in a row it is probed anyway, to check that UDP still works.
+     */
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
@@ -64,7 +67,10 @@ final class Prober {
         endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos));
     }
 
-    /** Whether to probe a member. If no member is suspect, its other traffic shows it is alive. */
+    /**
+     * Whether a member must be probed. While no member is suspected, recent traffic from it can
+     * replace the probe as proof that it is alive.
+     */
     private boolean needsProbe(MemberState target, List<NodeId> activePeers) {
         boolean isWell =
                 target.liveness == MemberLiveness.ALIVE

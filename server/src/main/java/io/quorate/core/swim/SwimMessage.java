@@ -19,7 +19,7 @@ public record SwimMessage(
 
     /** The message types. Their ordinals are part of the wire format. */
     public enum Kind {
-        /** The paper's ping if sent to the target, and its ping-req if sent to a relay. */
+        /** A probe: SWIM's ping if sent to the target, or SWIM's ping-req if sent to a relay. */
         PING,
         /** The target's response, which returns along the path of the ping. */
         ACK,

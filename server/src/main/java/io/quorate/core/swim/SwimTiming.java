@@ -48,8 +48,9 @@ final class SwimTiming {
     }
 
     /**
-     * The suspicion timeout. It shrinks with the logarithm of the number of accusers (Lifeguard,
-     * IV.B), and grows with that of the number of members, as gossip's spreading time does.
+     * How long a member stays suspected before it is declared dead. The time shrinks with the
+     * logarithm of the number of accusers (Lifeguard, IV.B). It grows with the logarithm of the
+     * number of members, as does the time that gossip needs to spread.
      */
     long suspicionNanos(int accusers, int members) {
         int enough = Math.clamp(members - 1, 2, MemberUpdate.ACCUSERS_MAX);

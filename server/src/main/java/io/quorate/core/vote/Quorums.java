@@ -13,7 +13,10 @@ import java.util.SortedSet;
  */
 public final class Quorums {
 
-    /** What a quorum is needed for. With a small write quorum, elections need more voters. */
+    /**
+     * What a quorum is needed for. Sizes can differ: a smaller commit quorum needs a larger
+     * election one.
+     */
     public enum Purpose {
         ELECT,
         COMMIT,

@@ -214,7 +214,9 @@ public final class RaftCodec {
                 nonNegative("promise_nanos", body.getPromiseNanos()));
     }
 
-    /** The last entry of a candidate's log, which must be of a term before the candidate's own. */
+    /**
+     * Decodes the id of a candidate's last log entry. Its term must be below the candidate's term.
+     */
     private static LogId lastLog(long term, long lastLogTerm, long lastLogIndex)
             throws MalformedMessage {
         LogId last = logId("last_log", lastLogTerm, lastLogIndex);

@@ -68,7 +68,9 @@ public interface GroupReplica {
     /** Refuses a request because the node's limit of requests in flight is reached. */
     void refuse(ReplicaInput.Request request);
 
-    /** Tells the replica that the process was paused for a long time. A turn follows at once. */
+    /**
+     * Tells the replica that the process was paused for long. The event loop then runs it at once.
+     */
     default void wasPaused() {}
 
     /** The last term or round in which the replica campaigned after a timeout; 0 if none. */

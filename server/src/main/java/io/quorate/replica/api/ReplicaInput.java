@@ -37,7 +37,10 @@ public sealed interface ReplicaInput {
     /** An input that only the replica of a ring (quorum keyspace) handles. */
     sealed interface ForRing extends ReplicaInput {}
 
-    /** Drops an input meant for the other kind of replica, and fails it if it is a request. */
+    /**
+     * Drops an input that reached the wrong kind of replica: a ring's instead of a consensus
+     * group's, or the reverse. If the input is a request, it fails.
+     */
     default void discard() {
         if (this instanceof Request request) request.refuse(new Failure.NoState());
     }

@@ -6,6 +6,6 @@ public interface ReplicaMailbox {
     /** Queues an input for the replica. Client requests beyond the node's limit are refused. */
     void post(ReplicaInput input);
 
-    /** The replica's status after a recent turn. */
+    /** The replica's status as of a recent event loop iteration. */
     ReplicaStatus status();
 }

@@ -16,7 +16,9 @@ public interface ReplicaObserver {
     /** A snapshot was taken, sent, received or installed, or one of these steps failed. */
     default void snapshot(SnapshotEvent event) {}
 
-    /** A comparison or a scrub of states reported an event. */
+    /**
+     * Reports an event from a corruption check: a comparison of digests, or a scrub of the store.
+     */
     default void digest(DigestEvent event) {}
 
     /** A batch of log entries was applied to the state machine. */

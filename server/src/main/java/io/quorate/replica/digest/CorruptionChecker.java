@@ -87,10 +87,10 @@ public final class CorruptionChecker implements Timed {
         }
     }
 
-    /** What this process knows about the rows of its store. */
+    /** What this process knows about whether its store has corrupt rows. */
     private enum RowStatus {
         UNREAD,
-        /** The rows are not scrubbed yet, and this node reported corruption before its restart. */
+        /** This node reported corruption before its restart, and has not rechecked its rows yet. */
         SUSPECT,
         INTACT,
         CORRUPT
@@ -148,7 +148,10 @@ public final class CorruptionChecker implements Timed {
         if (state.isJustCompared()) applyVerdict();
     }
 
-    /** Restores a quarantine that the stored state records. Call it once the owner is ready. */
+    /**
+     * Quarantines the replica again if its stored state is marked as corrupt. Call this once the
+     * replica is ready for callbacks.
+     */
     public void begin() {
         if (!isHealthy()) quarantine();
     }
@@ -178,7 +181,10 @@ public final class CorruptionChecker implements Timed {
                 .allows(engineView.members().target().voters().keySet(), target.voters().keySet());
     }
 
-    /** Whether a snapshot from this member is acceptable. */
+    /**
+     * Whether to accept a snapshot from this member. While this node's corrupt state awaits
+     * replacement, only members that are trusted to have the correct state qualify.
+     */
     public boolean mayComeFrom(NodeId member) {
         return majority.isEmpty() || sources.accepts(member, majority);
     }
@@ -221,8 +227,9 @@ public final class CorruptionChecker implements Timed {
     }
 
     /**
-     * Emits the last digest comparison's verdict to logs and metrics once per period, while it
-     * still holds. This needs no timer, because heartbeats wake the replica often enough.
+     * Periodically repeats the verdict of the last digest comparison in logs and metrics, as long
+     * as that verdict is still valid. This needs no timer, because heartbeats wake the replica
+     * often enough.
      */
     public void turnEnds(long nowNanos) {
         boolean isCurrent =
@@ -250,7 +257,10 @@ public final class CorruptionChecker implements Timed {
         return state.clusterVersion() >= ON_DEMAND_VERSION;
     }
 
-    /** Whether a caller waits for a comparison, or the last one did not confirm this state. */
+    /**
+     * Whether the members' digests must be compared: a caller waits for a comparison, or the last
+     * one did not confirm that this replica's state is correct.
+     */
     private boolean needsComparison() {
         if (!waiters.isEmpty() || !(state.digestVerdict() instanceof DigestVerdict.Consistent))
             return true;
@@ -260,7 +270,7 @@ public final class CorruptionChecker implements Timed {
         return true;
     }
 
-    /** Proposes the command that compares all states. */
+    /** Proposes the log command that compares the state hashes of all members. */
     private void compare() {
         isInFlight = true;
         isRequested = false;
@@ -270,7 +280,10 @@ public final class CorruptionChecker implements Timed {
                 CommandCodec.encode(new Command.CompareDigests(all)), () -> isInFlight = false);
     }
 
-    /** Handles an applied command if it is a digest comparison, which always ends its batch. */
+    /**
+     * Called for each applied command, and acts only on one that compares the members' digests.
+     * Such a command is always the last of its apply batch.
+     */
     public void applied(long index, Bytes command) {
         if (!CommandCodec.comparesDigests(command)) return;
         boolean wasHealthy = isHealthy();
@@ -285,10 +298,11 @@ public final class CorruptionChecker implements Timed {
     }
 
     /**
-     * Acts on a digest comparison that found this node corrupt. If a majority has another digest,
-     * the state must be replaced from that majority. Otherwise the node itself reported corrupt
-     * rows, perhaps before a restart, and stays suspect until a scrub has read them. A comparison
-     * from before the last snapshot install is about the replaced state, and is ignored.
+     * Acts on a comparison of state digests that found this node corrupt. If a majority has another
+     * digest, this node must copy that majority's state. Otherwise the cause is this node's own
+     * report of corrupt rows, perhaps from before a restart. The node then stays suspect until a
+     * scrub has read the rows. A comparison from before the last snapshot install is about the
+     * replaced state, and is ignored.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))

@@ -25,11 +25,11 @@ public sealed interface DigestEvent {
     record Cleared() implements DigestEvent {}
 
     /**
-     * A scrub of the store has ended.
+     * A scrub, which reads the whole store to find corruption, has ended.
      *
      * @param bytes the bytes that it read
      * @param nanos how long it took
-     * @param result its result
+     * @param result whether the rows were intact or corrupt, or the scrub was aborted
      */
     record Scrubbed(long bytes, long nanos, Result result) implements DigestEvent {}
 
@@ -38,7 +38,7 @@ public sealed interface DigestEvent {
         INTACT,
         /** Some rows are corrupt. */
         CORRUPT,
-        /** The state was replaced before the scrub ended. */
+        /** A snapshot replaced the state before the scrub (scan for corrupt rows) ended. */
         ABORTED
     }
 }

@@ -10,7 +10,10 @@ import io.quorate.core.engine.PeerMessage;
  */
 public record DigestMessage(long index, Result claim) implements PeerMessage {
 
-    /** Asks the leader for a comparison. The digest in the request is not itself compared. */
+    /**
+     * Asks the leader to start a comparison of all members' digests. The digest that this request
+     * carries takes no part in that comparison.
+     */
     static DigestMessage comparisonRequest(Result claim) {
         return new DigestMessage(0, claim);
     }

@@ -26,15 +26,18 @@ final class RepairSources {
     }
 
     /**
-     * Whether a member's snapshot may replace the corrupt state. A leader that was accepted as a
-     * fallback source stays accepted, because its transfer may outlast its term.
+     * Whether a member's snapshot may replace the corrupt state. A leader that was once accepted in
+     * place of the majority stays accepted, because sending its snapshot may outlast its term.
      */
     boolean accepts(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);
         return majority.contains(member) || substitutes.contains(member);
     }
 
-    /** The member to request a snapshot from next. The members of the majority take turns. */
+    /**
+     * The member to request a snapshot from next. The members whose digests form the majority take
+     * turns.
+     */
     NodeId next(SortedSet<NodeId> majority) {
         NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
         lastRequested = Optional.of(next);

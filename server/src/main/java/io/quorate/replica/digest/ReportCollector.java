@@ -26,7 +26,10 @@ final class ReportCollector {
         claims.put(node, claim);
     }
 
-    /** The digest reports to append to the log, one per member, even if it sent none. */
+    /**
+     * The digest reports to append to the log, one per member. A member that sent none is marked
+     * missing.
+     */
     DigestReports of(Members members) {
         List<DigestReport> all = new ArrayList<>();
         for (Member member : members.members()) {
@@ -36,7 +39,10 @@ final class ReportCollector {
         return new DigestReports(index, all);
     }
 
-    /** Whether a member's digest counts as a voter's, in either half of a joint configuration. */
+    /**
+     * Whether a member's digest counts as a voter's or a learner's. In a joint configuration, a
+     * voter of either the old or the new membership counts as a voter.
+     */
     private static Weight weight(Members members, Member member) {
         boolean votes =
                 member.now() == Member.Suffrage.VOTER

@@ -144,7 +144,10 @@ public final class Scrubber implements Timed {
         hasRun = false;
     }
 
-    /** Stops scrubbing until {@link #resume}, because a scrub keeps deleted rows on the disk. */
+    /**
+     * Stops scrubbing until {@link #resume}. Used when the disk is full: a running scrub reads an
+     * old view of the store, which keeps the space of deleted rows from being freed.
+     */
     public void pause() {
         isPaused = true;
         if (run.isPresent()) abort();

@@ -23,15 +23,15 @@ final class Throttle {
         return true;
     }
 
-    /** Ends the period early. */
+    /** Lets the next action happen at once, without waiting for the period to end. */
     void reset() {
         hasHappened = false;
     }
 
     /**
-     * Sets the timer to when the action may next run. During the period, the timer is set even if
-     * the action is not wanted: one needless wake-up is cheaper than calling {@code isWanted} in
-     * every event loop turn.
+     * Sets the timer to when the action may next run. While the action is throttled, the timer is
+     * set even if the action is not wanted. One needless wake-up is cheaper than calling {@code
+     * isWanted} in every event loop iteration.
      */
     void arm(Alarm alarm, BooleanSupplier isWanted) {
         if (isWithinPeriod(alarm.nowNanos())) alarm.at(lastNanos + periodNanos);

@@ -45,7 +45,10 @@ public final class RedoFragments {
         open.add(content(fragment));
     }
 
-    /** Returns the whole redo record, given its last or only payload. */
+    /**
+     * Reassembles a redo record from the buffered fragments and this last one. Returns an unsplit
+     * record as it is.
+     */
     public Bytes completedBy(Bytes payload) {
         if (payload.at(0) != LAST) return payload;
         var redo = new RowWriter(open.stream().mapToInt(Bytes::size).sum() + payload.size());

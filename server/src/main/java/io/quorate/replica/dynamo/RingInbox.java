@@ -17,7 +17,10 @@ final class RingInbox {
 
     private static final int TURN_READ_BYTES_MAX = 4 << 20;
 
-    /** The most bytes of queued peer messages; more are dropped. The node limits client calls. */
+    /**
+     * The most bytes of queued peer messages; more are dropped. Client calls do not count, because
+     * the node limits them elsewhere.
+     */
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     private record Waiting(RingInput input, long sinceNanos) {}

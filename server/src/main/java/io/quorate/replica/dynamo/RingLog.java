@@ -148,9 +148,9 @@ final class RingLog {
     }
 
     /**
-     * Applies an entry; false if the store is stalled. Fragments of a redo record that a crash left
-     * incomplete change no rows. They still advance the applied index, so that the journal can
-     * release them.
+     * Applies a log entry; returns false if the store is stalled. A large redo record is split over
+     * several entries. If a crash lost some of them, the others change no rows. They still advance
+     * the applied index, so that the journal can release them.
      */
     private boolean tryApply(Entry entry) {
         Bytes payload = entry.payload();

@@ -93,7 +93,10 @@ public final class RingReplica implements GroupReplica {
         if (log.hasHole()) earlyInputs.add(new RingInput.JournalHole());
     }
 
-    /** The newest ring that this node knows. It may be ahead of the node's directory. */
+    /**
+     * The newest ring configuration that this node knows. It may be newer than the one in the
+     * node's directory of keyspaces.
+     */
     public Ring ring() {
         return machine.map(RingMachine::ring).orElse(firstRing);
     }
@@ -233,7 +236,10 @@ public final class RingReplica implements GroupReplica {
         return alarm.nanos();
     }
 
-    /** The open client calls, plus one while a graceful shutdown must wait for work for peers. */
+    /**
+     * The number of open client calls. One is added while a graceful shutdown is in progress, so
+     * that the node also waits for writes that peers may still forward.
+     */
     @Override
     public int requestsInFlight() {
         boolean isDraining = !isStopping && machine.filter(RingMachine::isDraining).isPresent();

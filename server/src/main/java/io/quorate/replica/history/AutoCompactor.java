@@ -61,8 +61,9 @@ public final class AutoCompactor {
     }
 
     /**
-     * The command that compacts by age, if due. It also records the current revision with its time.
-     * So it is due when history has expired, and also when new revisions need such a record.
+     * Returns the command that compacts history by age, if one is due. That command also records
+     * the time of the current revision, to tell its age later. So it is due when history has
+     * expired, and also when new revisions have no recorded time.
      */
     private Optional<Command> byAge(long nanos, long now) {
         RevisionTimeMarks marks = state.historyMarks();

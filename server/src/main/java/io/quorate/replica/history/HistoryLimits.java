@@ -12,7 +12,10 @@ package io.quorate.replica.history;
 public record HistoryLimits(
         HistoryRetention retention, int pageRows, long pageNanos, int rangeRows) {
 
-    /** Limits that purge about 50,000 changes a second, in sub-millisecond batches. */
+    /**
+     * Limits under which about 50,000 old changes are purged per second, in batches that take under
+     * a millisecond.
+     */
     public static HistoryLimits of(HistoryRetention retention) {
         return new HistoryLimits(retention, 256, 5_000_000, 1 << 14);
     }

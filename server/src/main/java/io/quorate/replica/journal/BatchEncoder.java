@@ -118,8 +118,8 @@ final class BatchEncoder {
     }
 
     /**
-     * Writes the record that ends a hole, a run of lost batches in the journal. It tells recovery
-     * that the logs continue from the last batch before the hole, {@code afterSequence}.
+     * Writes the record that follows a gap of lost batches in the journal. It tells recovery that
+     * the logs continue from batch {@code afterSequence}, the last one before the gap.
      */
     void resumed(long afterSequence, long round) {
         header(0, JournalFormat.RESUMED, (byte) 0, 16).putLong(afterSequence).putLong(round);

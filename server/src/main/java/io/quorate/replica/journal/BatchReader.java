@@ -89,7 +89,7 @@ final class BatchReader {
         return window;
     }
 
-    /** Converts a segment offset to a position in the window. */
+    /** Converts an offset in the segment to a position in the read buffer ({@code window}). */
     int at(int offset) {
         return offset - windowAt;
     }

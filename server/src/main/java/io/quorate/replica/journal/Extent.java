@@ -28,7 +28,7 @@ final class Extent {
         this.last = last;
     }
 
-    /** An extent with the same byte range, but only some of the indexes. */
+    /** An extent that covers the same bytes of the segment, but only some of the log indexes. */
     Extent part(long from, long to) {
         return new Extent(segment, batchAt, recordsFrom, recordsTo, from, to);
     }

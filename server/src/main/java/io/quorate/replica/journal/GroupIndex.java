@@ -78,7 +78,7 @@ final class GroupIndex {
         return extents.isEmpty() ? released + 1 : extents.firstKey();
     }
 
-    /** The index of the last held entry, or the last released one if there is none. */
+    /** The index of the last entry in the journal, or the compaction point if there is none. */
     long lastIndex() {
         return extents.isEmpty() ? released : extents.lastEntry().getValue().last;
     }
@@ -169,7 +169,7 @@ final class GroupIndex {
         }
     }
 
-    /** Checks that no record truncates entries that were released as applied. */
+    /** Checks that no record truncates the log at or before its compaction point. */
     void requireMayTruncate(GroupId group, List<JournalRecord> records) {
         for (JournalRecord record : records) {
             switch (record) {

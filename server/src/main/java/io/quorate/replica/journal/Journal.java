@@ -119,9 +119,10 @@ public final class Journal implements AutoCloseable {
     /**
      * Returns the state with which a group's consensus engine restarts.
      *
-     * <p>Once all groups are recovered, a new journal gets its first record. So an empty journal
-     * beside a non-empty state machine always means data loss. A journal that lost batches instead
-     * starts a new segment, which continues from the last batch before the loss.
+     * <p>Once all groups are recovered, a new journal gets its first record. So if a later start
+     * finds an empty journal beside a non-empty state machine, data was lost. If the journal has
+     * lost batches in the middle, this method starts a new segment, which continues from the last
+     * batch before the loss.
      *
      * @param base the last entry that the group's state machine has durably applied
      * @throws JournalCorruptException if entries above the base may be missing
@@ -190,9 +191,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Checks that these records truncate no entries that were released as applied. Call it when the
-     * records arrive, not when they are written: while they wait for disk space, a later release
-     * may overtake them and would fail the check.
+     * Checks that these records truncate no entries that the replica has applied and allowed the
+     * journal to delete. Call it when the records arrive, not when they are written. While they
+     * wait for disk space, the replica may apply more entries, and the check would then fail
+     * wrongly.
      */
     public void requireMayTruncate(GroupId group, List<JournalRecord> records) {
         groups.of(group).requireMayTruncate(group, records);
@@ -295,7 +297,10 @@ public final class Journal implements AutoCloseable {
         deleteUnusedSegments();
     }
 
-    /** Drops all records of a deleted group. After a restart, {@link #registerGroups} does this. */
+    /**
+     * Drops all records of a deleted group. A restart finds them again, so {@link #registerGroups}
+     * then drops them once more.
+     */
     public void removeGroup(GroupId group) throws IOException {
         requireNotFailed();
         groups.removeGroup(group);
@@ -331,11 +336,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Reads a group's entries, contiguous from the first one.
+     * Reads a group's consecutive entries, starting at index {@code from}.
      *
      * @param to the last index to read
-     * @param bytesMax by {@link Entry#bytes}; a single entry may be larger
-     * @return none if the first entry is not held
+     * @param bytesMax the limit on their total {@link Entry#bytes}; a single entry may exceed it
+     * @return an empty list if the journal does not hold the entry at {@code from}
      * @throws JournalCorruptException if entries that were correct before are corrupt now
      */
     public List<Entry> read(GroupId group, long from, long to, int bytesMax)
@@ -349,7 +354,10 @@ public final class Journal implements AutoCloseable {
         return groups.peek(group).firstIndex();
     }
 
-    /** The index of a group's last stored entry, or its last released index if there is none. */
+    /**
+     * The index of a group's last stored entry. If no entry is stored, the index up to which the
+     * log was compacted.
+     */
     public long lastIndex(GroupId group) {
         return groups.peek(group).lastIndex();
     }

@@ -62,7 +62,7 @@ public final class JournalCorruptException extends Exception {
                 found, expected);
     }
 
-    /** Entries between the state machine and the beginning of the log are missing. */
+    /** The log lacks the entries between the last durably applied one and its own first entry. */
     static JournalCorruptException gapAfterState(GroupId group, long released, LogId base) {
         return because(
                 "group %s begins after entry %s, but its state machine has durably applied only"

@@ -27,7 +27,10 @@ final class JournalFormat {
     /** The magic number of a segment: "QUORATEJ" in the file. */
     static final long SEGMENT_MAGIC = 0x4A455441524F5551L;
 
-    /** Bytes of a segment's header: magic, version, checksum, identity, number, bytes, zeros. */
+    /**
+     * The size of a segment file's header: magic, format version, checksum, journal id, segment
+     * number, segment size and zero padding.
+     */
     static final int SEGMENT_HEADER_BYTES = 64;
 
     static final int SEGMENT_VERSION = 8;
@@ -63,7 +66,10 @@ final class JournalFormat {
      */
     static final int BATCH_ROUND = 32;
 
-    /** The magic number "QJEN" of the marker that ends a full segment once the next is durable. */
+    /**
+     * The magic number "QJEN" of a full segment's end marker. The marker is written once the next
+     * segment is durable.
+     */
     static final int CLOSED_MAGIC = 0x4E454A51;
 
     /** Bytes of the marker after the last batch of a full segment. */
@@ -73,7 +79,10 @@ final class JournalFormat {
     static final int CLOSED_NEXT = 8;
     static final int CLOSED_IDENTITY = 16;
 
-    /** Bytes of a record's header: length of the body, kind, entry kind, zeros or a time, group. */
+    /**
+     * The size of a record's header. Its fields are the body's length, the record kind, the entry
+     * kind, a lease duration or zeros, and the group id.
+     */
     static final int RECORD_HEADER_BYTES = 12;
 
     static final int RECORD_KIND = 4;
@@ -107,14 +116,18 @@ final class JournalFormat {
     /** A record of the oldest segment still needed. Body: its number (8). The group is 0. */
     static final byte OLDEST_SEGMENT = 5;
 
-    /** A record that restarts a group's log after an entry. Body: its index (8) and term (8). */
+    /**
+     * A record that makes a group's log start anew after a given entry. Body: that entry's index (8
+     * bytes) and term (8 bytes).
+     */
     static final byte REBASE = 6;
 
     /**
-     * A record that continues the logs after lost batches. Body: the sequence number of the last
-     * batch before the loss (8), and the highest round that a lost promise can have had (8). The
-     * group is 0. Log records between that batch and this record are void. It is in a segment's
-     * first batch, so that later batches of the segment are never read without it.
+     * A record that the groups' logs continue after journal batches were lost. Body: the sequence
+     * number of the last batch before the loss (8), and the highest term or ballot that the lost
+     * batches may have promised (8). Its group field is 0. Log records between that batch and this
+     * record are ignored. The record is in a segment's first batch, so that the segment's later
+     * batches are never read without it.
      */
     static final byte RESUMED = 7;
 
@@ -140,8 +153,8 @@ final class JournalFormat {
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
     /**
-     * How long a node is assumed to have promised not to vote (for a leader lease), if its promise
-     * record stores no duration. It is the usual election timeout.
+     * A node that grants a leader lease promises not to vote for a while. This duration is assumed
+     * if the journal's record of the promise has none. It is the usual election timeout.
      */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
@@ -168,8 +181,8 @@ final class JournalFormat {
     }
 
     /**
-     * Encodes how long the node may have promised not to vote, for {@link #RECORD_QUIET}, rounded
-     * up.
+     * Encodes the {@link #RECORD_QUIET} field, rounding up. It says how long the node may have
+     * promised a leader not to vote for another (a leader lease).
      *
      * @param quietNanos at most an hour and a half
      */
@@ -182,7 +195,7 @@ final class JournalFormat {
         return (Short.toUnsignedLong(quiet) - 1) * QUIET_UNIT_NANOS;
     }
 
-    /** The size in a segment of a batch with this many bytes of header and records. */
+    /** The bytes that a batch takes in a segment: its header and records, padding and trailer. */
     static int batchBytes(int bytes) {
         return align(bytes) + BATCH_TRAILER_BYTES;
     }
@@ -192,7 +205,10 @@ final class JournalFormat {
         return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The checksum of the bytes at a position, without the checksum at offset {@code field}. */
+    /**
+     * The CRC of {@code bytes} bytes from position {@code at}. It skips the four bytes at offset
+     * {@code field}, where the CRC itself is stored.
+     */
     static int crc(CRC32C crc, ByteBuffer buffer, int at, int bytes, int field) {
         ByteBuffer view = buffer.duplicate();
         crc.reset();
@@ -215,7 +231,9 @@ final class JournalFormat {
         return bytes;
     }
 
-    /** The size of a record in a batch; for entries, of all of them. */
+    /**
+     * A record's encoded size in bytes. For a record with several log entries, their total size.
+     */
     static long recordsBytes(JournalRecord durable) {
         return switch (durable) {
             case JournalRecord.Rebased _ -> RECORD_HEADER_BYTES + 16;

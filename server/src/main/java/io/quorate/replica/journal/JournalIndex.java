@@ -31,17 +31,21 @@ final class JournalIndex {
     private long oldestSegment;
     private long highestRound;
 
-    /** The number of the last batch before lost ones; empty once the logs continue from it. */
+    /**
+     * The sequence number of the last batch before a loss of batches. Empty if none were lost, or
+     * once a RESUMED record shows that the logs continue after the loss.
+     */
     private Optional<Long> holeAfterSequence = Optional.empty();
 
     /**
-     * The loss of batches with which newly seen groups are marked. It is set only during replay of
-     * the checkpoint that follows the loss. That checkpoint lists every group that the node hosted
-     * then, so a group that first appears later has lost nothing.
+     * The journal hole (lost batches) with which to mark each group that replay has not seen
+     * before. It is set only while the first checkpoint after the hole is replayed. That checkpoint
+     * lists every group that the node hosted then, so a group that first appears later has lost
+     * nothing.
      */
     private Optional<JournalHole> hole = Optional.empty();
 
-    /** The number of the oldest segment that is still needed, according to the records. */
+    /** The number of the oldest segment that is still needed, as recorded in the journal itself. */
     long oldestSegment() {
         return oldestSegment;
     }
@@ -51,12 +55,15 @@ final class JournalIndex {
         return highestRound;
     }
 
-    /** The number of the last batch before lost ones; empty once the logs continue from it. */
+    /**
+     * If corruption destroyed journal batches, the sequence number of the last batch before them.
+     * Empty again once the groups have resumed their logs from that batch.
+     */
     Optional<Long> holeAfterSequence() {
         return holeAfterSequence;
     }
 
-    /** Whether every group has all entries that it may have acknowledged. */
+    /** Whether the journal has lost no entries that any group may have acknowledged. */
     boolean isComplete() {
         if (holeAfterSequence.isPresent()) return false;
         return logs.values().stream().allMatch(log -> log.hole.isEmpty());
@@ -107,8 +114,8 @@ final class JournalIndex {
 
     /**
      * Encodes a checkpoint: the records that must survive the deletion of earlier segments. It is
-     * written at the start of each segment, and before any deletion. After a hole, it also resumes
-     * the logs.
+     * written at the start of each segment, and before any deletion. If batches were lost, it
+     * includes a RESUMED record, which tells recovery that the logs continue from here.
      */
     BatchEncoder encodeCheckpoint(BatchEncoder encoder, long oldestNeeded) {
         encoder.begin();

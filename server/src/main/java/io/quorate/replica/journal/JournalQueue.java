@@ -26,13 +26,13 @@ public final class JournalQueue {
 
     public sealed interface Request {
 
-        /** Make records durable, after all earlier ones. */
+        /** A request to make records durable, after the records of all earlier requests. */
         record Persist(GroupId group, Effect.Persist persist) implements Request {}
 
         /** Read entries back. */
         record Fetch(GroupId group, Effect.FetchEntries fetch) implements Request {}
 
-        /** Release entries up to an index. */
+        /** Let the journal discard a group's entries up to an index. */
         record Release(GroupId group, long index) implements Request {}
 
         /** Drop all records of a group that the node no longer hosts; its last request. */
@@ -68,9 +68,9 @@ public final class JournalQueue {
     }
 
     /**
-     * Accepts a request. Log truncations are validated here, in request order, and not when they
-     * are written: a later release of entries takes effect at once, and may overtake records that
-     * wait for disk space.
+     * Queues a request. Checks now, and not at write time, that it truncates no entries already
+     * marked as applied. While its records wait for disk space, a later request may mark more
+     * entries as applied, which would make the check fail wrongly.
      */
     public void take(Request request) throws IOException {
         switch (request) {
@@ -87,7 +87,10 @@ public final class JournalQueue {
         }
     }
 
-    /** Takes a prepared segment, requests the next one, and reports whether there is space. */
+    /**
+     * Takes a preallocated segment if one is ready, and requests another if there is no spare.
+     * Reports when the disk runs out of space or has space again.
+     */
     public void pollPreallocator() {
         preallocator.take().ifPresent(this::offer);
         if (!journal.hasSpare() && !isSpareRequested) {
@@ -105,10 +108,10 @@ public final class JournalQueue {
     }
 
     /**
-     * Stages the waiting records, as far as they fit into one batch. If there is no space, they are
-     * staged again later.
+     * Appends as many waiting records as fit one batch to the journal, without an fsync. If the
+     * disk is full, they stay queued for a later call.
      *
-     * @return what has to be synced; empty if nothing waits or there is no space
+     * @return what has to be fsynced; empty if nothing waits or the disk is full
      */
     public Optional<Staged> stage() throws IOException {
         reportBacklogs();
@@ -123,7 +126,10 @@ public final class JournalQueue {
         return Optional.of(new Staged(batch.size(), bytes));
     }
 
-    /** Once per new segment, tells each group which of its entries pin older segments. */
+    /**
+     * Once per new segment, tells each group which of its entries keep older segments from being
+     * deleted.
+     */
     private void reportBacklogs() throws IOException {
         if (backlogReportedInSegment == journal.currentSegment()) return;
         backlogReportedInSegment = journal.currentSegment();

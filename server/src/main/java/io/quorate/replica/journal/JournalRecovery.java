@@ -23,12 +23,12 @@ import java.util.TreeMap;
 final class JournalRecovery {
 
     /**
-     * The journal as it was found.
+     * What recovery found in the journal.
      *
-     * @param segments in order; the last one is for new batches. Empty for a new journal
-     * @param sequence the sequence of the last batch
+     * @param segments the segments in order; new batches go to the last. Empty for a new journal
+     * @param sequence the sequence number of the last batch
      * @param crc the checksum of the last batch
-     * @param holes the lost parts, with their positions
+     * @param holes a description of each lost part of the journal, with its position
      */
     record Found(
             long identity,
@@ -38,7 +38,10 @@ final class JournalRecovery {
             int crc,
             List<String> holes) {}
 
-    /** The most holes that are reported. A disk with more is beyond use anyway. */
+    /**
+     * The most corrupt places in the journal that are reported. A disk with more is unusable
+     * anyway.
+     */
     private static final int HOLES_LISTED_MAX = 16;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10);
@@ -65,11 +68,11 @@ final class JournalRecovery {
     }
 
     /**
-     * Reads, checks and cleans up.
+     * Reads and verifies the journal, and cleans up what a crash left behind.
      *
      * @throws JournalCorruptException if a power cut cannot explain the corruption; nothing was
      *     changed
-     * @throws JournalVersionException if a later release wrote it; nothing was changed
+     * @throws JournalVersionException if a later release wrote the journal; nothing was changed
      */
     static Found run(Disk disk, ExpectedJournal expected)
             throws IOException, JournalCorruptException, JournalVersionException {
@@ -286,8 +289,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails if the oldest needed segment is missing. If the record that says which segment is
-     * needed was lost too, recovery continues, and treats the whole log as lost.
+     * Fails if the oldest segment that the journal still needs is missing. If the record that names
+     * that segment is lost too, recovery continues, and treats the whole log as lost.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;
@@ -297,8 +300,9 @@ final class JournalRecovery {
     }
 
     /**
-     * Removes what a power cut has left, after all checks have passed. Old segments are deleted
-     * last, because the batch that releases them may not be durable yet.
+     * Removes the temporary files, torn tail and obsolete segments that a power cut has left. Runs
+     * after all checks have passed. Segments are deleted last, because the journal write that made
+     * them obsolete may not be durable until then.
      */
     private void cleanUp() throws IOException {
         for (String tempFile : tempFiles) disk.delete(tempFile);

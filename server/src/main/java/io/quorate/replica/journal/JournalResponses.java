@@ -14,7 +14,10 @@ public interface JournalResponses {
     /** The response to a fetch; empty if the journal lacks the first requested entry. */
     void fetched(GroupId group, long ticket, List<Entry> entries);
 
-    /** Reports a group's entries that pin full segments, at startup and at each new segment. */
+    /**
+     * Reports which of a group's entries keep full segments from being deleted. Called at startup
+     * and at each new segment.
+     */
     void backlog(GroupId group, SegmentBacklog backlog);
 
     /** Reports that the disk is too full for the next segment, or that it has space again. */

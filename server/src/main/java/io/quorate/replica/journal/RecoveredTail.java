@@ -21,14 +21,18 @@ record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
 
     private static final int READ_BYTES = 4 << 20;
 
-    /** Reads a log from an index on, and summarizes the oldest entries beyond the size limit. */
+    /**
+     * Reads a log from an index on. The newest entries are kept whole, up to the size limit. Of
+     * older ones, only the terms and memberships are kept.
+     */
     static RecoveredTail read(
             EntryReader reader, GroupId group, GroupIndex log, long from, long bytesMax)
             throws IOException, JournalCorruptException {
         var newest = new ArrayDeque<Entry>();
         var lastOfTerms = new ArrayList<LogId>();
         var memberships = new ArrayList<Entry>();
-        // Entries above the Paxos commit index may have gaps, so they cannot be summarized.
+        // Old entries are dropped from memory and only summarized, but never those above the Paxos
+        // commit index, because that part of the log may have gaps.
         long skippable = log.learned().orElse(Long.MAX_VALUE);
         long bytes = 0;
         long next = from;

@@ -11,8 +11,10 @@ import java.util.List;
 public record SegmentBacklog(List<Mark> marks) {
 
     /**
-     * @param index the group's highest index in a segment
-     * @param laterBytes the bytes that all groups have written after that segment
+     * One full segment that the group's entries keep from being deleted.
+     *
+     * @param index the group's highest log index in the segment
+     * @param laterBytes the bytes that all groups have written after the segment
      */
     public record Mark(long index, long laterBytes) {}
 

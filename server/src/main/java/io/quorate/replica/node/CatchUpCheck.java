@@ -33,7 +33,10 @@ public final class CatchUpCheck implements ReadCallback {
         this.mailbox = mailbox;
     }
 
-    /** The replica's catch-up progress. Starts a probe read if one could succeed, so poll this. */
+    /**
+     * How far the replica has caught up. Call this repeatedly: if a leader is known, a call starts
+     * a linearizable read, and the replica counts as caught up once such a read succeeds.
+     */
     public Progress progress() {
         if (hasServed) return Progress.CAUGHT_UP;
         if (engineView.leader().isEmpty() || replica.isDiverged()) return Progress.UNAVAILABLE;
@@ -81,8 +84,8 @@ public final class CatchUpCheck implements ReadCallback {
                 yield reporting > 0 || peers.isEmpty() ? Progress.CAUGHT_UP : Progress.UNAVAILABLE;
             }
             case JOINING, DAMAGED -> {
-                // Treat an empty peer list as having a peer to catch up from: a replica lists none
-                // while it replays its journal.
+                // A replica lists no peers while it replays its journal. So if the list is empty,
+                // assume that there is a peer to catch up from.
                 boolean hasSource =
                         peers.isEmpty() || peers.stream().anyMatch(CatchUpCheck::serves);
                 yield hasSource && reporting == peers.size()

@@ -12,15 +12,21 @@ public sealed interface DataDirStatus {
     /** All members have accepted this data directory, or it has been used in the cluster before. */
     record Confirmed() implements DataDirStatus {}
 
-    /** The data directory is new, and some members have yet to say if they knew an older one. */
+    /**
+     * The data directory is new. Some members have not yet said whether they knew this node with an
+     * older directory, which would mean that it has lost its disk.
+     */
     record New() implements DataDirStatus {}
 
     /**
-     * The node takes part in the cluster, but some members have yet to confirm that they knew no
-     * earlier data directory of it.
+     * The node takes part in the cluster, but it may have lost its disk: some members have not yet
+     * confirmed that they never saw it with a different data directory.
      */
     record Unconfirmed() implements DataDirStatus {}
 
-    /** A member knew this node with an older data directory, whose votes and log are lost. */
+    /**
+     * Another member refused this data directory: it knew this node with an earlier one, so the
+     * node has lost its votes and log.
+     */
     record Refused(NodeId by) implements DataDirStatus {}
 }

@@ -58,7 +58,10 @@ final class DiskWatchdog {
         missedChecks = 0;
     }
 
-    /** Counts a missed check if writes still wait for an fsync. An early call does no harm. */
+    /**
+     * Counts a missed check if writes have waited a whole check interval for an fsync. A call
+     * before the interval has passed counts nothing.
+     */
     void check(long nowNanos) {
         if (waiting.isEmpty()) {
             isStalled = false;

@@ -14,7 +14,10 @@ public record GroupBudgets(
         return new GroupBudgets(cache, log.newShares(), watches.another(), quotas.another());
     }
 
-    /** Releases the shares. Call it after the group's last turn, which has ended its watches. */
+    /**
+     * Releases the group's shares of the node's budgets. Call it after the group's replica has run
+     * for the last time, and so has ended its watches.
+     */
     public void release() {
         log.release();
         quotas.scans().hold(0);

@@ -41,10 +41,10 @@ public final class GroupReconciler {
     public interface Host {
 
         /**
-         * Persists a keyspace directory, and then hosts exactly its groups and rings. This may take
-         * a while.
+         * Persists a keyspace directory (the routing table). Then starts and stops replicas until
+         * this node hosts exactly the groups and rings that it lists. This may take a while.
          *
-         * @param epoch the epoch of group 1, with which new groups begin
+         * @param epoch group 1's count of restores and disaster failovers; new groups begin with it
          */
         void follow(Directory directory, long epoch);
 
@@ -52,7 +52,10 @@ public final class GroupReconciler {
         Map<NodeId, String> announcedZones();
     }
 
-    /** A keyspace directory, with group 1's applied index and epoch when it was read. */
+    /**
+     * A keyspace directory (the routing table), with the applied index and epoch (restore count)
+     * that group 1, which stores it, had when it was read.
+     */
     private record Seen(Directory directory, long index, long epoch) {}
 
     private final GroupScheduler scheduler;
@@ -62,7 +65,10 @@ public final class GroupReconciler {
     private final TxnDriver txns = new TxnDriver(new TxnHost());
     private final NodeId self;
 
-    /** The groups, newest first, so that leader balancing disturbs the fewest clients. */
+    /**
+     * The groups, newest first. Leader balancing moves leaders in this order, to disturb the fewest
+     * clients.
+     */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
 
@@ -75,7 +81,7 @@ public final class GroupReconciler {
     private long nextReconcileNanos = Long.MIN_VALUE;
 
     /**
-     * @param stored the directory that the host has stored last
+     * @param stored the keyspace directory as this node last saved it to disk
      */
     public GroupReconciler(NodeId self, Directory stored, GroupScheduler scheduler, Host host) {
         this.self = self;
@@ -109,8 +115,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * The newest keyspace directory that this node has seen. Older versions, which group 1 replays
-     * after a restart, are ignored: they would recreate deleted groups whose Raft votes are gone.
+     * The newest version of the keyspace directory that this node has seen. The metadata group
+     * replays older versions after a restart. They are ignored, because they would recreate deleted
+     * groups, whose Raft votes this node has forgotten.
      */
     public Directory directory() {
         Directory applied = first().state.directory();
@@ -157,9 +164,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Opens and closes this node's replicas to match new versions of the keyspace directory. With
-     * standby sites, it first waits until the commit index on disk covers the version. Otherwise a
-     * site promotion could roll the version back.
+     * Opens and closes this node's replicas to match each new version of the keyspace directory.
+     * With standby sites, it first waits until the commit index on disk reaches that version's log
+     * entry. Otherwise promoting a standby site could roll the version back.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {
@@ -179,8 +186,8 @@ public final class GroupReconciler {
 
     /**
      * Whether a member is healthy in all groups that use cross-group transactions. Only such a
-     * member should lead one, because a leader runs two-phase commit by reading its own node's
-     * replicas of the other groups.
+     * member should lead any of these groups. To run two-phase commit, a leader reads the other
+     * groups' replicas on its own node.
      */
     private boolean seesTransactions(NodeId member) {
         return groups.values().stream()

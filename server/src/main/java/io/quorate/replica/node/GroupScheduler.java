@@ -102,7 +102,10 @@ public final class GroupScheduler implements Mailboxes {
         };
     }
 
-    /** Sets the source of the site status that replicas follow. Call it before the first pass. */
+    /**
+     * Sets where replicas get this node's status in a multi-site cluster. Call it before the
+     * scheduler first runs.
+     */
     public void follow(Supplier<SiteStatus> status, LongSupplier wakeNanos) {
         site = Optional.of(status);
         siteWakeNanos = wakeNanos;
@@ -182,7 +185,9 @@ public final class GroupScheduler implements Mailboxes {
         }
     }
 
-    /** Why this node serves only eventual reads, if it does. */
+    /**
+     * The reason why this node is fenced, that is, limited to eventual reads; empty if it is not.
+     */
     public Optional<Failure.Fenced> fence() {
         return site.flatMap(status -> status.get().fence());
     }
@@ -207,9 +212,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Gives at most one turn to each replica that needs one.
+     * Runs each replica that has work to do, at most once.
      *
-     * @return how many inputs the turns found
+     * @return how many inputs were waiting for those replicas
      */
     public int pass() {
         long begun = clock.getAsLong();
@@ -242,7 +247,7 @@ public final class GroupScheduler implements Mailboxes {
         postAll(new ReplicaInput.DiskStall(isDiskStalled));
     }
 
-    /** Whether the scheduler is in a pass over its replicas, and more of them are yet to run. */
+    /** Whether the scheduler is running its replicas one by one, and some have not run yet. */
     public boolean hasTurnsLeft() {
         return turnsLeft > 0;
     }
@@ -310,9 +315,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. That count is
-     * raised by one for each replica until it next runs and can report the work that it still owes
-     * to peers.
+     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Adds one
+     * placeholder request for each replica, so that the count cannot reach 0 before the replica has
+     * run again and reported its unfinished work for peers.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));
@@ -342,14 +347,17 @@ public final class GroupScheduler implements Mailboxes {
         return requests + requestsElsewhere.getAsInt();
     }
 
-    /** Adds a count of requests that wait outside the replicas, such as open transactions. */
+    /**
+     * Includes requests that wait outside the replicas, such as open transactions, in the
+     * scheduler's count of client requests.
+     */
     void alsoCount(IntSupplier waiting) {
         requestsElsewhere = waiting;
     }
 
     /**
-     * Schedules a pass over the replicas at this time, so that the tasks that follow each pass run
-     * then. Replaces any time set earlier.
+     * Schedules a pass over the replicas at this time, even if they have no work, because the
+     * node's housekeeping runs only after a pass. Replaces any time set earlier.
      */
     void passAt(long nanos) {
         extraPassNanos = nanos;

@@ -36,7 +36,10 @@ public final class IncarnationCheck {
         return logged(members, node).isPresent() ? Optional.empty() : registered;
     }
 
-    /** Returns a conflicting incarnation from the log alone, without registering the node. */
+    /**
+     * Returns the incarnation (data directory id) that the log has for a node, if it differs from
+     * the given one. Checks only the log, and does not record the given incarnation.
+     */
     public static Optional<Long> conflictInLog(Members members, NodeId node, long incarnation) {
         return logged(members, node).filter(logged -> logged != incarnation);
     }

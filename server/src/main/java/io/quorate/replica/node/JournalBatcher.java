@@ -21,7 +21,7 @@ public final class JournalBatcher implements JournalPort {
     private List<Request> batch = new ArrayList<>();
 
     /**
-     * @param hasTurnsLeft whether the current pass may give another group a turn
+     * @param hasTurnsLeft whether another replica may still run in the current scheduler pass
      */
     public JournalBatcher(Consumer<List<Request>> journal, BooleanSupplier hasTurnsLeft) {
         this.journal = journal;
@@ -34,7 +34,9 @@ public final class JournalBatcher implements JournalPort {
         if (!hasTurnsLeft.getAsBoolean()) flush();
     }
 
-    /** Submits the batch, because the pass has ended. */
+    /**
+     * Submits the collected writes to the journal. Called after each pass over the node's replicas.
+     */
     public void flush() {
         if (batch.isEmpty()) return;
         journal.accept(batch);

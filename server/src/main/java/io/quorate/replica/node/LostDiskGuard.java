@@ -34,10 +34,10 @@ public final class LostDiskGuard {
     private Optional<Long> firstAcceptedNanos = Optional.empty();
 
     /**
-     * @param status the status that was stored last
+     * @param status the data directory's status, as last stored
      * @param members the members that the node knows when it starts; empty if it waits to be added
-     * @param timeoutNanos how long the node waits for silent members after another member has
-     *     accepted it
+     * @param timeoutNanos how long to wait for silent members, once one member has accepted this
+     *     node's data directory
      * @param onChange acts on each new status, and stores it. A full disk delays the storing; if
      *     the node restarts meanwhile, it asks the members again
      */
@@ -67,27 +67,34 @@ public final class LostDiskGuard {
         };
     }
 
-    /** Lets the node take part once the wait for silent members has timed out. */
+    /**
+     * Lets this node take part in the cluster once it has waited long enough for silent members to
+     * accept its new data directory.
+     */
     public void tick(long nowNanos) {
         if (!(status instanceof DataDirStatus.New) || firstAcceptedNanos.isEmpty()) return;
         if (nowNanos - firstAcceptedNanos.get() >= timeoutNanos)
             setStatus(new DataDirStatus.Unconfirmed());
     }
 
-    /** Takes the cluster's current members. Passing the same ones again does no harm. */
+    /** Tells the guard the cluster's current members. Passing the same ones again does no harm. */
     public void members(Members current) {
         if (current == members) return;
         members = current;
         confirmIfAllAccepted();
     }
 
-    /** A peer accepted the node with its current data directory. */
+    /**
+     * Records that a peer has accepted the id of this node's data directory, and so sees no sign of
+     * a lost disk.
+     */
     public void accepted(long nowNanos, NodeId by) {
         if (status instanceof DataDirStatus.Confirmed) return;
         acceptedBy.add(by);
         if (firstAcceptedNanos.isEmpty()) firstAcceptedNanos = Optional.of(nowNanos);
         if (status.equals(new DataDirStatus.Refused(by))) setStatus(new DataDirStatus.New());
-        // A joining node may take part at once: it has no vote yet, and gets its log from a leader.
+        // A node that joins a running cluster need not wait for more peers to accept its data
+        // directory: it has no vote yet, and gets its log from a leader.
         if (status instanceof DataDirStatus.New && members.isEmpty())
             setStatus(new DataDirStatus.Unconfirmed());
         confirmIfAllAccepted();
@@ -107,9 +114,9 @@ public final class LostDiskGuard {
     }
 
     /**
-     * Handles a peer's report that this node was removed from the cluster. If this node's log lacks
-     * the removal, the node must have lost its disk since then, so it stays out of the cluster.
-     * Otherwise members that lost their disks could elect it and form a second cluster.
+     * Handles a peer's report that this node was removed from the cluster. If this node's own log
+     * does not show the removal, the node must have lost its disk, so it stays out of the cluster.
+     * If it took part, members that also lost their disks could elect it and form a second cluster.
      */
     public void removed(NodeId by) {
         if (!members.isRemoved(self)) refused(by);

@@ -116,7 +116,8 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         candidates.removeIf(
                 it -> cluster.isRemoved(it) || !mayTransferTo(it) || !connected.contains(it));
         if (candidates.isEmpty()) return;
-        // Rotate through the candidates, because one may have been removed without knowing it.
+        // Try another candidate each time, because a candidate may have been removed from the
+        // cluster without knowing it.
         transferLeadership(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
     }
 

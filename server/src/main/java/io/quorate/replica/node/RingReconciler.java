@@ -121,7 +121,10 @@ public final class RingReconciler {
                 .ifPresent(firstGroup::propose);
     }
 
-    /** The local replica's ring configuration, if it is newer than the one in group 1. */
+    /**
+     * The local replica's ring configuration, if it is newer than the one in the keyspace
+     * directory, which group 1 stores.
+     */
     private Optional<Ring> aheadOfDirectory(GroupId ring) {
         Optional<Ring> applied =
                 groups.first().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
@@ -152,7 +155,10 @@ public final class RingReconciler {
         }
     }
 
-    /** Proposes a local replica's ring change, or forwards it to the leader of group 1. */
+    /**
+     * Proposes a change to a ring (replica set) that the local replica asks for. If this node does
+     * not lead group 1, the metadata group, it forwards the change to the leader.
+     */
     public void requestChange(GroupId ring, RingChange change) {
         EngineView engineView = groups.first().engine.view();
         Optional<NodeId> leader = engineView.leader();
@@ -165,7 +171,8 @@ public final class RingReconciler {
         ManagedGroup firstGroup = groups.first();
         var command = new Command.ChangeRing(ring, change);
         Directory current = firstGroup.state.directory();
-        // Wait until a new member's zone is in the log before placing a replica on it.
+        // Wait until group 1's log records a new member's zone before placing a replica on that
+        // member.
         if (!current.zones().equals(groups.zones())) return;
         // Wait while the local replica's ring is newer than group 1's directory. Otherwise the
         // directory would give the same version number to two different ring configurations.
@@ -176,7 +183,8 @@ public final class RingReconciler {
     }
 
     /**
-     * Wraps the mailboxes for peer messages, to intercept ring change requests.
+     * Wraps the mailboxes that receive peer messages. A request to change a ring (a quorum
+     * keyspace's replica set) is handled by this class, and all else is passed on.
      *
      * @param outbox sends refusals for rings that are not registered on this node
      */

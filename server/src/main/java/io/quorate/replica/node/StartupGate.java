@@ -15,14 +15,17 @@ import java.util.TreeSet;
  */
 public final class StartupGate {
 
-    /** How long the gate waits for an unavailable group or ring: enough to connect and elect. */
+    /**
+     * The longest that an unavailable group or ring keeps a starting node from being ready. It is
+     * long enough to connect and elect a leader.
+     */
     static final long UNAVAILABLE_NANOS = 10_000_000_000L;
 
     /** This node's catch-up progress in one group or ring. */
     public enum Progress {
         CAUGHT_UP,
         BEHIND,
-        /** There is nobody to catch up with, or no way to do it. */
+        /** There is no peer to catch up with, or catching up is impossible. */
         UNAVAILABLE
     }
 
@@ -32,8 +35,8 @@ public final class StartupGate {
     private boolean isOpen;
 
     /**
-     * Updates the progress of all groups and rings. The gate opens only after group 1 has caught
-     * up, because until then the list of groups may be incomplete.
+     * Updates the catch-up progress of all groups and rings. The node becomes ready only after
+     * group 1 has caught up: group 1 stores the list of groups, which may be incomplete until then.
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
@@ -65,8 +68,8 @@ public final class StartupGate {
     }
 
     /**
-     * The groups whose catch-up the gate waits for. Without a majority this set may be empty
-     * although the gate is still closed.
+     * The groups in which this node must still catch up before it reports ready. While group 1 has
+     * no majority, the set may be empty although the node is not ready.
      */
     public SortedSet<GroupId> awaited() {
         return Collections.unmodifiableSortedSet(awaited);

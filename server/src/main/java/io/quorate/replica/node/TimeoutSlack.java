@@ -21,7 +21,9 @@ final class TimeoutSlack {
      */
     private static final int DELAYS_PER_SLACK = 4;
 
-    /** Two election timeouts within this time mean that the election between them failed. */
+    /**
+     * If the election timeout fires twice within this time, the first election counts as failed.
+     */
     static final long SHORT_TERM_NANOS = 10_000_000_000L;
 
     /** The extra election timeout after one failed election. Each further failure doubles it. */
@@ -61,7 +63,7 @@ final class TimeoutSlack {
         return pauses;
     }
 
-    /** Extends the election timeout if a group's last two timeouts came close together. */
+    /** Extends the election timeout if a group had two election timeouts in quick succession. */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

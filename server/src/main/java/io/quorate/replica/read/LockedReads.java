@@ -17,15 +17,17 @@ import java.util.Optional;
  */
 final class LockedReads implements Timed {
 
-    /** The longest wait for locks. It is below the client's timeout, so the client learns why. */
+    /**
+     * The longest wait for locks: below the client's timeout, so the client gets a specific error.
+     */
     static final long WAIT_NANOS_MAX = 750_000_000;
 
     /** How long a read waits before it asks for a {@link ReadBarrier}, and before it asks again. */
     static final long BARRIER_NANOS = 20_000_000;
 
     /**
-     * The most read barriers sent at once, for the oldest blocked reads. A barrier asks the leader
-     * to hold back new locks on a read's keys.
+     * The most read barriers to send at once. The oldest blocked reads go first. A barrier asks the
+     * leader to delay new transaction locks on a read's keys.
      */
     private static final int BARRIERS_MAX = 16;
 
@@ -57,7 +59,7 @@ final class LockedReads implements Timed {
         waiting.add(new Waiting(read, locked.get(), nowNanos));
     }
 
-    /** Serves the reads whose keys are free now. */
+    /** Serves the waiting reads whose keys are no longer locked. */
     void retry() {
         for (int left = waiting.size(); left > 0; left--) {
             Waiting next = waiting.remove();

@@ -38,8 +38,9 @@ final class PendingReads {
     }
 
     /**
-     * Registers one turn's reads under a ticket.
+     * Registers the reads of one event loop iteration, which share a read index request.
      *
+     * @param ticket the id of that request
      * @param nowNanos a time before the read index was requested from any member
      */
     void requested(long ticket, long nowNanos, List<ReadCallback> callbacks) {
@@ -52,7 +53,10 @@ final class PendingReads {
         if (batch != null) confirmed.add(new Confirmed(index, batch));
     }
 
-    /** Fails a ticket's reads. Returns how many there were. */
+    /**
+     * Fails the batch of reads whose read-index request, identified by this ticket, was refused.
+     * Returns the number of reads.
+     */
     int refused(long ticket, Failure failure) {
         Batch batch = requested.remove(ticket);
         return batch == null ? 0 : fail(batch.callbacks(), failure);
@@ -85,9 +89,10 @@ final class PendingReads {
     }
 
     /**
-     * Passes every read whose index is applied to {@code serve}.
+     * Passes to {@code serve} every read whose read index is applied.
      *
-     * @param onConfirmed is called first, with the time at which that read index was requested
+     * @param onConfirmed is called before the reads of each read index are served, with the time at
+     *     which that index was requested
      */
     void serveApplied(long appliedIndex, LongConsumer onConfirmed, Consumer<ReadCallback> serve) {
         for (int left = confirmed.size(); left > 0; left--) {

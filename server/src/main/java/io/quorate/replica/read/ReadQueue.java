@@ -45,7 +45,10 @@ public final class ReadQueue implements Timed {
         this.locked = new LockedReads(server, observer);
     }
 
-    /** The number of waiting client reads, without the internal read index requests of sessions. */
+    /**
+     * The number of waiting client reads. Does not count the ReadIndex requests that the replica
+     * makes internally for session reads.
+     */
     public int size() {
         return pending.size() - sessions.rounds() + sessions.size() + locked.size();
     }
@@ -89,9 +92,9 @@ public final class ReadQueue implements Timed {
     }
 
     /**
-     * Serves a read that requires a minimum revision. If this node has not applied the revision,
-     * the read waits like a linearizable one. Then the revision is either applied or does not exist
-     * yet.
+     * Serves a read that requires a minimum revision. If this node has not applied that revision,
+     * the read waits like a linearizable one. If the revision is still missing after the wait, it
+     * does not exist yet, and the read fails.
      */
     private void readAtLeast(long revision, ReadCallback callback) {
         if (server.position().revision() >= revision) {
@@ -120,7 +123,10 @@ public final class ReadQueue implements Timed {
         }
     }
 
-    /** Batches this turn's reads. Returns the number of their ReadIndex request, if any. */
+    /**
+     * Batches the reads of this event loop iteration. Returns the id of the ReadIndex request to
+     * make for them; empty if there are no reads.
+     */
     public OptionalLong requestReadIndex(long nowNanos) {
         sessions.nextRound().ifPresent(arrived::add);
         if (arrived.isEmpty()) return OptionalLong.empty();
@@ -164,7 +170,7 @@ public final class ReadQueue implements Timed {
         pending.arm(alarm);
     }
 
-    /** Fails all waiting reads, including those of this turn. */
+    /** Fails all waiting reads, including those that arrived in this event loop iteration. */
     public void refuseAll(Failure failure) {
         pending.refuseAll(failure);
         sessions.refuseAll(failure);

@@ -11,7 +11,7 @@ import io.quorate.replica.api.ReplicaPosition;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Serves a replica's state to readers, and tracks the position that responses carry. */
+/** Serves reads of a replica's state, and tracks the term and revision that responses report. */
 public final class ReadServer {
 
     private final EngineView engine;

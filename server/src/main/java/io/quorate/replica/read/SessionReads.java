@@ -21,16 +21,19 @@ import java.util.TreeSet;
  * has. They wait briefly for the replica to catch up, and then fail so that the client tries
  * another member.
  *
- * <p>The replica also requests a read index for them, to detect invalid session tokens. That index
- * covers every revision that a client can have seen. So a revision that is still not reached there
- * cannot come from this cluster in this epoch.
+ * <p>The replica also requests a read index for them, to detect invalid session tokens. Once it has
+ * applied that index, it has every revision that a client can have seen. So a token with a higher
+ * revision cannot come from this cluster in its current epoch.
  */
 final class SessionReads {
 
     /** How many reads may wait. Further ones fail at once, because this member is behind. */
     static final int WAITING_MAX = 4_096;
 
-    /** The longest wait, which is shorter than clients wait before they try another member. */
+    /**
+     * How long a read may wait for its session's minimum revision. This is less than a client waits
+     * before it tries another member.
+     */
     static final long WAIT_NANOS_MAX = 500_000_000;
 
     private record Waiting(long number, long deadlineNanos, ReplicaInput.ReadSession read) {
@@ -142,8 +145,9 @@ final class SessionReads {
     }
 
     /**
-     * Fails the reads, up to a sequence number, that still wait after their read index is applied.
-     * The minimum revisions that they ask for cannot have come from this cluster and epoch.
+     * Fails the reads, up to a sequence number, that still wait although their read index is
+     * applied. This replica is now up to date, so the minimum revisions that they ask for come from
+     * another cluster, or from across a restore or failover.
      */
     private void failUnreachable(long lastOfRound) {
         Floor here = server.position().reached();

@@ -20,8 +20,8 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Records the last log index when this member first leads, as a bound on what it may have
-     * applied before its restart. Under Paxos the end of the log is unknown until then.
+     * Records the last log index when this member first becomes leader. It cannot have applied more
+     * than that before its restart. Under Paxos, the log's end is unknown until it leads.
      */
     public void turnEnds() {
         if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {
@@ -31,8 +31,8 @@ public final class SingleMemberReads {
 
     /**
      * Whether the applied state includes every write that any client may have seen. Always false if
-     * the group ever had another member: even a removed member receives entries for a while, and
-     * may serve them.
+     * the group ever had another member. Even a removed member receives entries for a while, and
+     * may show them to clients first.
      */
     public boolean hasAllVisibleEntries(long appliedIndex) {
         Members members = engine.members();

@@ -32,9 +32,10 @@ public final class ByteRateLimiter {
     private long awaited;
 
     /**
-     * Creates a limiter with its own bucket.
+     * Creates a limiter with its own token bucket.
      *
-     * @param burstBytesMin the least burst that is allowed after a long pause
+     * @param burstBytesMin the bucket's minimum capacity: after a long pause, at least this many
+     *     bytes may pass at once
      */
     public ByteRateLimiter(long bytesPerSecond, long burstBytesMin) {
         this(new Bucket(bytesPerSecond, burstBytesMin));

@@ -25,7 +25,7 @@ public final class NearbySource {
      */
     private static final int PREPARING_SILENCES = 3;
 
-    /** The assumed worst-case rate at which a neighbor reads and hashes a snapshot. */
+    /** The assumed worst-case rate at which a member of this site reads and hashes a snapshot. */
     private static final long PREPARING_BYTES_PER_SECOND_MIN = 8 << 20;
 
     private final SnapshotLimits limits;
@@ -33,7 +33,7 @@ public final class NearbySource {
     private OptionalLong offeredNanos = OptionalLong.empty();
     private OptionalLong preparingNanos = OptionalLong.empty();
 
-    /** The log index of the last offer that was not deferred. */
+    /** The log index of the last snapshot offer that this node did not postpone. */
     private long admittedIndex = -1;
 
     public NearbySource(SnapshotLimits limits) {
@@ -41,20 +41,22 @@ public final class NearbySource {
     }
 
     /**
-     * Records that a member of this site is preparing a snapshot, so offers from other sites are
-     * deferred for longer. After such a wait has timed out, the call is ignored until this node has
-     * caught up past the offered snapshot. Otherwise a stuck member could delay each offer until
-     * the leader has trimmed the log that follows it.
+     * Records that a member of this site is preparing a snapshot for this node, which then defers
+     * snapshot offers from other sites for longer. Once such a wait has timed out, this method does
+     * nothing until the node has caught up past the offered snapshot. Otherwise a stuck member
+     * could delay each offer until the leader has trimmed the log entries that follow that
+     * snapshot.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);
     }
 
     /**
-     * Whether an offer from another site has to wait.
+     * Whether a snapshot offer from another site has to wait, because a member of this site may
+     * supply the snapshot instead.
      *
-     * @param rank this member's position among the neighbours, from 0
-     * @param isOnItsWay whether a neighbour is catching up
+     * @param rank this member's position among the members of its site, from 0
+     * @param isOnItsWay whether another member of this site is catching up
      */
     public boolean defers(long nowNanos, Manifest offered, int rank, boolean isOnItsWay) {
         if (isOnItsWay || !isRecent(nowNanos, offeredNanos)) sinceNanos = nowNanos;

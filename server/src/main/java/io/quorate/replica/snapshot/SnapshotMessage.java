@@ -21,7 +21,8 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     /**
-     * Requests a snapshot, to replace a corrupt state or to avoid a transfer between sites.
+     * Asks a member for a snapshot, either to replace a corrupt state, or to get it from within the
+     * same site instead of from a remote one.
      *
      * @param afterIndex the snapshot's index must be greater than this
      */

@@ -15,7 +15,10 @@ public interface SnapshotPort {
     /** Takes a snapshot of the state; answered by {@code Taken}. */
     void take();
 
-    /** Reads a chunk of a snapshot that this node took; answered by {@code Read}. */
+    /**
+     * Reads a chunk of a snapshot that this node took. The result arrives as a {@code
+     * SnapshotResult.Read}.
+     */
     void read(long ticket, SnapshotMessage.ChunkRequest chunk);
 
     /** Deletes a snapshot that this node took. */
@@ -36,7 +39,7 @@ public interface SnapshotPort {
      */
     void install(Bytes snapshot);
 
-    /** Closes and deletes the replaced state. */
+    /** Closes and deletes the old state that an installed snapshot has replaced. */
     void retire();
 
     /** Deletes the received part of a snapshot. */

@@ -23,7 +23,10 @@ public final class SnapshotReceiver {
         /** Sends a message, which may be lost. */
         void send(NodeId to, SnapshotMessage message);
 
-        /** The index that this node can reach from its own log. A snapshot must be newer. */
+        /**
+         * The index up to which this node can apply entries from its own log. A snapshot is
+         * accepted only if it is newer.
+         */
         long commitIndex();
 
         /** Whether this node accepts a snapshot from this member. */
@@ -136,7 +139,10 @@ public final class SnapshotReceiver {
         return nowNanos - Math.max(lastProgressNanos, offeredNanos);
     }
 
-    /** Whether the sender has timed out: it is silent, or has long sent offers but no chunks. */
+    /**
+     * Whether the sender has timed out. Either it is silent, or it keeps offering the snapshot but
+     * has sent no chunk for a long time.
+     */
     private boolean isLost(long nowNanos) {
         return silence(nowNanos) >= limits.silenceNanos()
                 || nowNanos - lastProgressNanos >= STARVED_SILENCES * limits.silenceNanos();
@@ -363,7 +369,10 @@ public final class SnapshotReceiver {
         snapshots.drop();
     }
 
-    /** Whether the next idle tick has a leftover partial snapshot to delete. */
+    /**
+     * Whether a partly received snapshot may be on disk, and is no longer needed because this node
+     * is catching up from the log. The next tick without a transfer deletes it.
+     */
     public boolean hasStaleLeftovers() {
         return mayHaveLeftovers && owner.commitIndex() != commitAtStart;
     }

@@ -39,7 +39,10 @@ public final class SnapshotSender {
          */
         void ended(NodeId to, Optional<LogId> base);
 
-        /** The last index that the journal has dropped. An older snapshot would leave a gap. */
+        /**
+         * The last log index that the journal has dropped. A snapshot that ends before it is
+         * useless, because the entries that follow the snapshot are gone.
+         */
         long releasedIndex();
 
         /** The index that a snapshot taken now would have; empty if the state must not be sent. */
@@ -128,8 +131,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * Denies a member a snapshot, because this node's state must not be sent. The next tick reports
-     * the failure, and the member may ask again.
+     * Denies a member a snapshot, because this node's state may be corrupt. The next tick reports
+     * the transfer as failed, and the member may ask again.
      */
     public void deny(NodeId to) {
         denied.add(to);
@@ -189,8 +192,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * Sends an offer, unless this node's disk hangs: offers would keep the receiver from switching
-     * to another sender.
+     * Offers a member the snapshot, unless this node's disk hangs. This node could then send no
+     * chunks, and its offers would keep the receiver from switching to another sender.
      */
     private void offer(long nowNanos, NodeId to, Transfer transfer, Manifest manifest) {
         if (chunkReads.values().stream()
@@ -258,8 +261,8 @@ public final class SnapshotSender {
             case FAILED -> {
                 owner.event(new SnapshotEvent.NotSent(from, "it could not install the snapshot"));
                 owner.ended(from, Optional.empty());
-                // The receiver failed, perhaps because this node's snapshot is corrupt. Delete it
-                // once unused, so that the next receiver gets a new one.
+                // The receiver failed, perhaps because this node's snapshot is corrupt. Delete the
+                // snapshot if no other transfer uses it, so that the next receiver gets a new one.
                 if (transfers.isEmpty()) release();
             }
         }
@@ -320,7 +323,10 @@ public final class SnapshotSender {
         return first;
     }
 
-    /** Sends chunks within the rate limit, and repeats offers to or times out silent receivers. */
+    /**
+     * Sends chunks within the rate limit. If a receiver is silent, offers it the snapshot again,
+     * and ends the transfer after a timeout.
+     */
     public void tick(long nowNanos) {
         while (!denied.isEmpty()) end(denied.pollFirst(), CORRUPT);
         if (transfers.isEmpty()) {

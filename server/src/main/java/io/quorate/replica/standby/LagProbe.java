@@ -33,7 +33,10 @@ final class LagProbe implements ReadCallback {
         this.replica = replica;
     }
 
-    /** The read that begins a measurement; empty while one is under way. */
+    /**
+     * Returns the linearizable read that begins a lag measurement; empty if such a read is in
+     * flight, or too many measurements are unfinished.
+     */
     Optional<ReplicaInput> begin(long nowNanos) {
         settle();
         if (askedNanos.isPresent() || pending.size() >= PENDING_MAX) return Optional.empty();

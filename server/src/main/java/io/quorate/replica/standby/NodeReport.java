@@ -18,9 +18,10 @@ import java.util.TreeMap;
 /**
  * A node's report on the data that it would contribute to a site promotion.
  *
- * @param sites the sites in its applied state of group 1, which also supplies the members
- * @param groups the end of its log for each consensus group in the keyspace directory
- * @param revisions each group's revision at that point; empty below cluster version 9
+ * @param sites the sites, from the node's applied state of group 1
+ * @param members the members, from the same state
+ * @param groups the end of the node's log for each consensus group in the keyspace directory
+ * @param revisions each group's revision at the end of that log; empty below cluster version 9
  */
 public record NodeReport(
         Sites sites,
@@ -29,7 +30,7 @@ public record NodeReport(
         SortedMap<GroupId, Long> revisions) {
 
     /**
-     * What a site promotion would keep of this node's log of one group.
+     * How much of one group's log this node would keep if its standby site became the primary.
      *
      * @param index the last entry that the node has applied
      * @param lagMillis the node has every write older than this; empty if unknown
@@ -65,9 +66,9 @@ public record NodeReport(
     }
 
     /**
-     * This group's prepared part of a cross-group transaction. If it commits, {@code hash} is added
-     * to the {@link TxnTable#checksums checksum} that this group keeps for each group in {@code
-     * writers}.
+     * This group's prepared part of a cross-group transaction. For each other group, this group
+     * keeps a {@link TxnTable#checksums checksum} of the transactions that wrote in both. A commit
+     * adds {@code hash} to the checksum for each group in {@code writers}.
      */
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 

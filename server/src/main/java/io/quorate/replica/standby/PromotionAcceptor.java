@@ -46,7 +46,10 @@ final class PromotionAcceptor {
         return state.mode(context.self);
     }
 
-    /** The epoch of the last promotion that this node knows; 0 if there was none. */
+    /**
+     * The epoch (failover generation) that the last site promotion began, as far as this node
+     * knows; 0 if there was none.
+     */
     long promotedEpoch() {
         return Math.max(state.epoch(), context.members().epoch());
     }

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 final class PromotionCoordinator {
 
     /**
-     * The timeout of each step of a site promotion, in heartbeat periods. The step that freezes the
-     * nodes gets the standby timeout in addition, for the primary site's leases to expire.
+     * The timeout of each step of a standby site's promotion, in heartbeat periods. The step that
+     * freezes the nodes' logs may take longer by the standby timeout, so that the old primary
+     * site's leases can expire.
      */
     private static final int STEP_PERIODS_MAX = 20;
 
@@ -218,8 +219,9 @@ final class PromotionCoordinator {
     }
 
     /**
-     * Fails the request if its plan would keep some cross-group transactions in only some of their
-     * groups, unless the operator allowed that or the plan is already chosen.
+     * Whether the promotion may go on. Fails it if its plan would keep only parts of some
+     * cross-group transactions, unless the operator allowed that or the site has already agreed on
+     * the plan.
      */
     private boolean isAllowed(PromotionRequest.Result outcome) {
         if (outcome.torn().isEmpty() || request.allowsTorn() || outcome.wasChosen()) return true;

@@ -18,7 +18,10 @@ public record PromotionRequest(
     /** Receives the promotion's result. Exactly one method is called, on the event loop. */
     public interface Callback {
 
-        /** The promotion is decided and the new voters restart, unless it was a dry run. */
+        /**
+         * Called when the promotion is decided and the new voters are restarting, or when a dry run
+         * has finished.
+         */
         void done(Result result);
 
         /**
@@ -30,9 +33,9 @@ public record PromotionRequest(
     }
 
     /**
-     * The data that a promotion keeps.
+     * What data survives the promotion of a standby site to primary.
      *
-     * @param lagMillis for each group, the age beyond which all writes are kept; empty if unknown
+     * @param lagMillis for each group, all writes older than this are kept; empty if unknown
      * @param lastRevisions for each group, the last revision that is kept; absent if unknown
      * @param torn the groups affected by transactions that survive only in part
      * @param wasChosen whether an earlier request had already chosen the plan

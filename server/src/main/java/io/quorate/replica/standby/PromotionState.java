@@ -36,30 +36,38 @@ public record PromotionState(
 
     public record Vote(Ballot ballot, PromotionPlan plan) {}
 
-    /** The state of a node that has just learned a chosen plan. */
+    /**
+     * The state of a node that has just learned which plan was chosen for promoting a standby site.
+     */
     static PromotionState of(PromotionPlan chosen) {
         return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
     }
 
     /**
-     * The state of a node that recovers alone from a lost majority, once it has written this
-     * membership to its journal.
+     * The state of a sole survivor of a lost majority, after it has written to its journal the
+     * membership that contains only itself.
      */
     public static PromotionState ofSurvivor(String site, Members alone) {
         return of(new PromotionPlan(site, alone, new TreeMap<>())).cut();
     }
 
-    /** The plan that a node has to carry out in its journal before it starts its groups. */
+    /**
+     * The site promotion plan that a node must still apply to its journal before it starts its
+     * groups, if any.
+     */
     public Optional<PromotionPlan> pending(NodeId self) {
         return plan.filter(its -> !isCut && its.includes(self));
     }
 
-    /** The state after the {@link #pending} plan has been applied to the journal. */
+    /** This state after the node has truncated its logs as the {@link #pending} plan requires. */
     public PromotionState cut() {
         return new PromotionState(plan, true, promised, vote);
     }
 
-    /** The epoch of the last chosen plan; 0 if there is none. */
+    /**
+     * The epoch that the last chosen promotion plan starts; 0 if there is no plan. The epoch rises
+     * at each restore or disaster failover.
+     */
     public long epoch() {
         return plan.map(PromotionPlan::epoch).orElse(0L);
     }

@@ -110,7 +110,10 @@ final class RelayRouter {
     /** For each receiver, the time at which its oldest unacknowledged relayed message was sent. */
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
-    /** For each receiver, when its unacknowledged messages were known to be at the relay node. */
+    /**
+     * For each receiver, since when the relay node is known to have had the messages that the
+     * receiver has not acknowledged yet.
+     */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 
     /** For each site, when its link last seemed stalled: no node there acknowledged heartbeats. */
@@ -172,7 +175,10 @@ final class RelayRouter {
         }
     }
 
-    /** Returns the relayed messages meant for this node. A relay also forwards the others. */
+    /**
+     * Returns the messages in the batch that are meant for this node. If this node is its site's
+     * relay, it also forwards the other messages to their receivers.
+     */
     List<Relayed.Item> receive(NodeId from, Relayed relayed) {
         SortedMap<NodeId, List<Relayed.Item>> byReceiver = new TreeMap<>();
         for (Relayed.Item item : relayed.items()) {
@@ -190,7 +196,7 @@ final class RelayRouter {
         return own;
     }
 
-    /** Records that a receiver has acknowledged its relayed messages. */
+    /** Records that a node has acknowledged the messages that were sent to it through a relay. */
     void delivered(NodeId receiver) {
         unconfirmedNanos.remove(receiver);
         atRelayNanos.remove(receiver);
@@ -215,7 +221,10 @@ final class RelayRouter {
                 >= UNREACHED_PERIODS_MAX * periodNanos;
     }
 
-    /** Finds broken paths, and chooses the relay of each site. */
+    /**
+     * Detects relay nodes that fail to deliver messages. Then chooses, for each site that needs
+     * one, the relay node that forwards messages within that site.
+     */
     void tick(long nowNanos) {
         long periodNanos = context.config.periodNanos();
         sites = context.sites();

@@ -7,8 +7,8 @@ import io.quorate.core.engine.PeerMessage;
 import java.util.List;
 
 /**
- * Messages for the learners of one site. They go from their origin to one node there, which passes
- * each on to its other receivers.
+ * Messages for the learners of one site. The origin sends them to only one node of that site, which
+ * forwards each message to the other receivers.
  */
 public record Relayed(NodeId origin, List<Item> items) implements PeerMessage {
 

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 /** The reports from the nodes of one site, and the promotion plan derived from them. */
 record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
 
-    /** The report with the longest log of group 1, which has the newest site assignments. */
+    /**
+     * The report of the node that has applied most of group 1's log. That log assigns members to
+     * sites, so this report has the newest assignments.
+     */
     private NodeReport newest() {
         return byNode.get(longest(GroupId.FIRST, byNode.keySet()));
     }
@@ -30,7 +33,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
                 nodes, Comparator.comparingLong(node -> byNode.get(node).index(group)));
     }
 
-    /** The members of the site, by the newest report. */
+    /** The members of the site to promote, according to the newest of the nodes' reports. */
     SortedSet<NodeId> electorate() {
         return byNode.isEmpty() ? new TreeSet<>() : newest().sites().members(site);
     }
@@ -45,7 +48,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
                 && !voters().isEmpty();
     }
 
-    /** The nodes that become the voters: the site's current members that have reported. */
+    /** The voters after the promotion: the site's current members that have sent a report. */
     SortedSet<NodeId> voters() {
         SortedSet<NodeId> voters = electorate();
         voters.retainAll(byNode.keySet());
@@ -65,7 +68,10 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
-    /** For each group, how many milliseconds of writes the plan may lose; empty if unknown. */
+    /**
+     * For each group, how many milliseconds of the latest writes may be lost by this plan to
+     * promote a standby site; empty if unknown.
+     */
     SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
@@ -76,7 +82,10 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return lags;
     }
 
-    /** For each group, the last revision that a plan keeps, if its source node reported it. */
+    /**
+     * For each group, the last revision that survives a site promotion by this plan. Omits a group
+     * if the node whose log survives has not reported a revision.
+     */
     SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
         SortedMap<GroupId, Long> last = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {

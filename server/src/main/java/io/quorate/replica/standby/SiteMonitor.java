@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
  */
 final class SiteMonitor {
 
-    /** The factor applied to durations measured by another node's clock, to allow for drift. */
+    /** Only this share of a duration measured by another node is trusted, as clocks drift. */
     private static final double TRUSTED_SHARE = 0.8;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -48,13 +48,14 @@ final class SiteMonitor {
     SiteMonitor(StandbyContext context) {
         this.context = context;
         startNanos = context.host.nowNanos();
-        // Assume that this node granted a lease just before it restarted.
+        // Leases granted before a restart are forgotten, so assume that this node has just granted
+        // one.
         grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
     }
 
     /**
-     * Sends a heartbeat. It also grants the peer a lease, unless this node is frozen or fenced, or
-     * the peer has missed a site promotion.
+     * Sends a heartbeat. It also grants the peer a lease, unless the peer has missed a site
+     * promotion, or this node is frozen for a promotion or fenced (serves only eventual reads).
      */
     void send(long nowNanos, NodeId to, long epoch, StandbyMessage.Mode mode) {
         Sites stored = context.host.storedDirectory().sites();
@@ -108,10 +109,10 @@ final class SiteMonitor {
         peers.keySet().removeIf(node -> !nodes.contains(node) && !isUp(nowNanos, node));
     }
 
-    /** The lease from one site's majority, and when it expires. */
+    /** This node's lease to keep serving, granted by a majority of one site, and its expiry. */
     record Lease(String site, long endNanos) {
 
-        /** Why this node is fenced once the lease has expired. */
+        /** The error with which this node refuses requests once this lease has expired. */
         Failure.Fenced expiry() {
             String why = "no majority of site " + site + " has answered it";
             return new Failure.Fenced(
@@ -120,8 +121,8 @@ final class SiteMonitor {
     }
 
     /**
-     * The earliest to expire of this node's leases, one from each site. The node may serve until
-     * then. Empty if the standby timeout is off or there is only one site.
+     * This node needs a lease from a majority of each site in order to serve. Returns the lease
+     * that expires first. Empty if the standby timeout is off or there is only one site.
      */
     Optional<Lease> lease() {
         Sites sites = context.sites();
@@ -136,13 +137,18 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /** The latest time that a majority of a site's members have reached, given each one's time. */
+    /**
+     * Given a time for each member of a site, returns the latest time that a majority has reached.
+     */
     private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
         long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
         return times[times.length - sites.majority(site)];
     }
 
-    /** Whether all leases that this node has granted have ended. */
+    /**
+     * Whether all leases that this node has granted in its heartbeats have expired. Until then, it
+     * must not support a site promotion.
+     */
     boolean haveGrantsEnded(long nowNanos) {
         return nowNanos >= grantEndNanos;
     }
@@ -176,7 +182,10 @@ final class SiteMonitor {
         return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
     }
 
-    /** Whether a node's heartbeats are overdue. If none ever came, this node's uptime counts. */
+    /**
+     * Whether a node's heartbeats are overdue. If it never sent one, the silence is measured from
+     * this node's start.
+     */
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();
@@ -193,9 +202,9 @@ final class SiteMonitor {
 
     /** Whether a node has persisted this version of the site assignments. */
     boolean hasStored(NodeId node, long version) {
-        // While no sites are recorded, return true only for this node, so that the first assignment
-        // of nodes to sites lists it alone. The others are added after they have stored that
-        // assignment, and so know the standby timeout before they count toward a majority.
+        // No sites are configured yet. Return true only for this node, so that the first site
+        // assignment lists it alone. Each other node is added once it has stored that assignment.
+        // So it knows the standby timeout before it counts toward its site's majority.
         if (version == Sites.NONE.version()) return node.equals(context.self);
         if (node.equals(context.self))
             return context.host.storedDirectory().sites().version() >= version;

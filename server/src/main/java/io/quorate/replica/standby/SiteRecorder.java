@@ -13,7 +13,7 @@ import io.quorate.replica.api.WriteCallback;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Lets group 1's leader record the members' sites and the standby timeout in its log. */
+/** On group 1's leader, writes each member's site and the standby timeout to the group's log. */
 final class SiteRecorder {
 
     private final StandbyContext context;
@@ -25,7 +25,10 @@ final class SiteRecorder {
         this.monitor = monitor;
     }
 
-    /** Whether the log records sites, or a member is configured with one and all support sites. */
+    /**
+     * Whether the cluster uses sites. It does if the log already assigns members to sites, or if a
+     * member is configured with a site and the cluster version supports sites.
+     */
     boolean areSitesUsed() {
         if (!context.sites().equals(Sites.NONE)) return true;
         if (context.first().state().clusterVersion() < ClusterVersion.WITH_SITES) return false;
@@ -37,7 +40,8 @@ final class SiteRecorder {
     /** Proposes the next change of the site assignments, if this node leads and one is due. */
     void tick() {
         StandbyContext.Group first = context.first();
-        // Only a leader that has applied an entry of its own knows which members are removed.
+        // Wait until this leader has applied an entry of its own term. Until then its state may
+        // still list removed members.
         if (isProposing
                 || !first.engine().leads()
                 || first.state().applied().term() != first.engine().round()) return;

@@ -118,7 +118,10 @@ public final class StandbyCodec {
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
     }
 
-    /** The revisions come last, because members below cluster version 9 send none. */
+    /**
+     * Decodes a reply. Its revisions come last and are optional, because members below cluster
+     * version 9 send none.
+     */
     private static StandbyMessage.Reply reply(RowReader from) {
         long epoch = from.varint();
         PromotionState state = state(from);

@@ -5,12 +5,12 @@ import io.quorate.core.NodeId;
 import java.util.OptionalLong;
 
 /**
- * A node's settings for sites.
+ * A node's settings for failover between sites (data centers).
  *
- * @param timeoutNanos the standby timeout that this node records while it leads group 1; 0 turns it
- *     off, and empty leaves it as it is
- * @param periodNanos between two heartbeats, and between two measurements of the lag
- * @param process a random number that is new at each start
+ * @param timeoutNanos the length of the lease between sites, which this node sets for the cluster
+ *     while it leads group 1; 0 turns leases off, and empty changes nothing
+ * @param periodNanos the time between heartbeats, and between measurements of replication lag
+ * @param process a random id of this process, new at each start
  */
 public record StandbyConfig(
         NodeId self, String site, OptionalLong timeoutNanos, long periodNanos, long process) {
@@ -19,8 +19,8 @@ public record StandbyConfig(
     public static final long PERIOD_NANOS = 500_000_000;
 
     /**
-     * The shortest standby timeout (the length of a lease between sites), in heartbeat periods. A
-     * lease is already up to two periods old when it arrives.
+     * The shortest standby timeout, in heartbeat periods. That timeout is the length of a lease
+     * between sites, and a lease is already up to two periods old when it arrives.
      */
     public static final int TIMEOUT_PERIODS_MIN = 6;
 

@@ -57,7 +57,7 @@ final class StandbyContext {
         return groups.get(GroupId.FIRST);
     }
 
-    /** The members of group 1, committed or not. */
+    /** The cluster's members, from the latest membership in group 1's log, even if uncommitted. */
     Members members() {
         return first().engine.members();
     }
@@ -66,7 +66,7 @@ final class StandbyContext {
         return host.directory().sites();
     }
 
-    /** Group 1, and the consensus groups that a directory names. */
+    /** All consensus groups: group 1, and those that the keyspace directory lists. */
     static List<GroupId> groupsOf(Directory directory) {
         List<GroupId> all = new ArrayList<>(List.of(GroupId.FIRST));
         for (KeyspaceLocation it : directory.locations()) {

@@ -58,8 +58,8 @@ public final class StandbyDriver {
     private long heartbeatNanos = Long.MIN_VALUE;
 
     /**
-     * @param stored the promotion state on disk. The caller applies its {@link
-     *     PromotionState#pending} plan before the first scheduler pass
+     * @param stored the promotion state on disk. If it has a {@link PromotionState#pending} plan,
+     *     the caller must apply that plan to the journal before the node's groups first run
      */
     public StandbyDriver(StandbyConfig config, StandbyHost host, PromotionState stored) {
         this.host = host;
@@ -93,8 +93,8 @@ public final class StandbyDriver {
     }
 
     private void updateSite(long nowNanos) {
-        // Use the sites from the peers' handshakes, not from the log: a new node has no log yet,
-        // but needs the sites to choose the sender of its first snapshot.
+        // Take each peer's site from its handshake, not from the log. A new node has no log yet,
+        // but must know the sites to choose which peer sends its first snapshot.
         Map<NodeId, String> far = new TreeMap<>(host.announcedSites());
         far.values().removeIf(context.config.site()::equals);
         var neighbours = new TreeSet<>(host.connected());
@@ -133,7 +133,10 @@ public final class StandbyDriver {
         };
     }
 
-    /** Why this node serves only eventual reads ("is fenced, because ..."); empty if not fenced. */
+    /**
+     * Why this node is fenced, and so serves only eventual reads: another site was or may be
+     * promoted. The text has the form "is fenced, because ...". Empty if the node is not fenced.
+     */
     public Optional<String> fence() {
         return site().fence().map(Failure.Fenced::why);
     }
@@ -143,7 +146,10 @@ public final class StandbyDriver {
         return epoch > context.first().state().epoch() && context.sites().areSeveral();
     }
 
-    /** Whether a site promotion removed a node. Such a node may still connect to learn of that. */
+    /**
+     * Whether promoting a standby site removed the given node from the cluster. Such a node may
+     * still connect, so that it learns of its removal.
+     */
     public boolean hasFenced(NodeId node) {
         return acceptor.state().plan().filter(plan -> plan.members().isRemoved(node)).isPresent();
     }
@@ -200,7 +206,10 @@ public final class StandbyDriver {
         }
     }
 
-    /** Sends a message of a consensus group, unless this node is frozen or fenced. */
+    /**
+     * Sends a message of a consensus group. Drops it if this node is paused for a site promotion,
+     * or was excluded by one.
+     */
     public void send(GroupId group, NodeId to, PeerMessage message) {
         if (!isActive) return;
         if (areSitesUsed) router.send(group, to, message);
@@ -229,9 +238,9 @@ public final class StandbyDriver {
     }
 
     /**
-     * Whether to accept a peer's messages. After a site promotion, the peer must belong to the new
-     * epoch. Blocking only the removed nodes would not do, because the old site may have added
-     * members that the promotion did not know.
+     * Whether to accept a peer's messages. After a standby site is promoted, only members of the
+     * promoted cluster are accepted. Blocking just the nodes that the promotion removed is not
+     * enough: the old site may have added members that the promotion did not know of.
      */
     private boolean listensTo(NodeId peer) {
         if (!isActive) return false;
@@ -272,8 +281,9 @@ public final class StandbyDriver {
     }
 
     /**
-     * The status text for this node if it was removed from the cluster. Without it, the status
-     * would show all peers as down, because they refuse its connections.
+     * A status text saying that this node was removed from the cluster; empty if it was not.
+     * Otherwise a removed node would just show all peers as down, since they refuse its
+     * connections.
      */
     private Optional<String> removal() {
         return host.isRemoved() && !context.members().voters().contains(context.self)
@@ -288,9 +298,11 @@ public final class StandbyDriver {
     }
 
     /**
-     * Makes the members of a site the voters of group 1; the other groups follow.
+     * Switches over to a site: its members become the voters of group 1. The other groups then
+     * change their voters to match.
      *
-     * @param refused receives the reason if a switchover is unsafe now, in place of the callback
+     * @param refused receives the reason if a switchover is unsafe now; {@code callback} is then
+     *     not called
      */
     public void switchOver(String to, Consumer<String> refused, ChangeCallback callback) {
         EngineView first = context.first().engine();

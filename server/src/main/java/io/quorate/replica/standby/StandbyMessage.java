@@ -40,8 +40,9 @@ public sealed interface StandbyMessage extends PeerMessage {
      * The heartbeat that each node sends to every other once per period.
      *
      * @param echo acknowledges the receiver's last heartbeat
-     * @param sitesVersion the version of the site assignments on the sender's disk
-     * @param epoch the epoch of the last promotion that the sender knows; 0 if there was none
+     * @param sitesVersion the version of the assignment of nodes to sites on the sender's disk
+     * @param epoch the epoch (failover generation) of the last site promotion that the sender
+     *     knows; 0 if there was none
      * @param lagMillis the measured lags of the sender's replicas
      */
     record Heartbeat(
@@ -74,11 +75,14 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** What the coordinator of a promotion asks of the nodes of its site. */
     sealed interface Request extends StandbyMessage {
 
-        /** The epoch that the promotion is to begin. */
+        /**
+         * The epoch that starts if this site is promoted. Each promotion or restore raises the
+         * epoch.
+         */
         long epoch();
     }
 
-    /** Asks for a {@link Reply}, and changes nothing. */
+    /** Asks a node for its status, as a {@link Reply}. Changes nothing. */
     record Inspect(long epoch) implements Request {}
 
     /** Phase 1 of Paxos: the node freezes its logs, and promises a ballot. */
@@ -97,10 +101,11 @@ public sealed interface StandbyMessage extends PeerMessage {
      * The response to each {@link Request}.
      *
      * @param state the promotion state on the sender's disk
-     * @param isFinal whether the sender is frozen, its report can no longer change, and the leases
-     *     that it granted have expired
+     * @param isFinal whether the sender has frozen its logs, its report can no longer change, and
+     *     the leases that it granted have expired
      * @param answering the voters of other sites that the sender has heard from recently
-     * @param isBusy whether the coordinator that holds the sender's promise was recently active
+     * @param isBusy whether the sender has promised a ballot to a promotion coordinator that was
+     *     recently active
      */
     record Reply(
             long epoch,

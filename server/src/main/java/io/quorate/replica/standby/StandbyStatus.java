@@ -13,11 +13,11 @@ import java.util.Set;
  * The sites of a cluster, as one node sees them.
  *
  * @param timeoutNanos the standby timeout; 0 if it is off
- * @param fence why this node serves only eventual reads, worded to follow its name; empty if it is
- *     not fenced
+ * @param fence why this node is fenced (serves only eventual reads), as a phrase to print after the
+ *     node's name; empty if it is not fenced
  * @param isSwitching whether some group has not completed the last switchover yet
- * @param haveLeaders whether this node knows a leader in every group, and has reached the cluster's
- *     epoch there
+ * @param haveLeaders whether, in every group, this node knows a leader and has reached the
+ *     cluster's epoch (its count of restores and failovers)
  * @param rings the quorum keyspaces, which have no standby
  * @param moving the quorum keyspaces that still have replicas outside the primary site
  */
@@ -66,8 +66,8 @@ public record StandbyStatus(
     }
 
     /**
-     * Why the cluster would stop serving if these nodes stopped; empty if it would go on. With a
-     * standby timeout, serving requires a live majority in every site.
+     * Why the cluster would stop serving if these nodes stopped; empty if it would go on. If a
+     * standby timeout is configured, the cluster serves only while every site has a live majority.
      */
     public Optional<String> whyStopsWithout(Set<NodeId> stopped) {
         if (timeoutNanos == 0 || sites.size() < 2) return Optional.empty();

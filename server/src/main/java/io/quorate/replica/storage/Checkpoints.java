@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * The snapshots that this node has taken, each in its own reference-counted directory. Snapshots
- * with equal content have the same id. They are deleted at a restart, after which members get a
- * newer one.
+ * with equal content have the same id. A restart deletes all of them; a member that still needs a
+ * snapshot then gets a newer one.
  */
 final class Checkpoints {
 

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A snapshot that is being received, in its own directory. A complete, checked and durable file is
- * named by its hash, and an incomplete one has {@code .part} after it. So everything that arrived
- * before a restart, or for another snapshot, can be used again.
+ * A snapshot that is being received, in its own directory. Each file is named by its hash, with the
+ * suffix {@code .part} until it is complete, checked and durable. So data that arrived before a
+ * restart, or for another snapshot, can be reused.
  */
 final class IncomingSnapshot {
 
@@ -65,12 +65,15 @@ final class IncomingSnapshot {
         }
     }
 
-    /** A received file's temporary name, its content hash, used until all files have arrived. */
+    /** The name of a received file until all files have arrived: the hash of its content. */
     static String name(SnapshotFile file) {
         return ContentHash.hex(file.hash());
     }
 
-    /** Whether this is the temporary (hash) name of a complete or partial file. */
+    /**
+     * Whether this is the temporary name of a partly or fully received file. Such files are named
+     * after their content hash.
+     */
     private static boolean isHashName(String name) {
         return name.endsWith(PART) || name.length() == 2 * ContentHash.BYTES;
     }
@@ -108,7 +111,7 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Appends a chunk to a file, and ignores a chunk at any other offset.
+     * Appends a chunk to a file. Ignores a chunk whose offset is not the file's current end.
      *
      * @return the bytes of the file received so far; 0 if it was complete but corrupt
      */
@@ -125,7 +128,7 @@ final class IncomingSnapshot {
         return received < file.bytes() || complete(file) ? received : 0;
     }
 
-    /** Names a complete file by its hash, or deletes it if its content is wrong. */
+    /** Renames a fully received file after its hash, or deletes it if the hash does not match. */
     private boolean complete(SnapshotFile file) throws IOException {
         if (present.contains(name(file))) return true;
         String name = name(file) + PART;
@@ -162,7 +165,10 @@ final class IncomingSnapshot {
         directory.syncDirectory();
     }
 
-    /** Deletes the temporary hash names, once the snapshot is installed. */
+    /**
+     * Deletes the hash-based names that the files had during the transfer. Call it once the
+     * snapshot is installed.
+     */
     static void removeHashNames(Disk directory) throws IOException {
         for (Disk.Name found : directory.list()) {
             if (found.isFile() && isHashName(found.name())) directory.delete(found.name());

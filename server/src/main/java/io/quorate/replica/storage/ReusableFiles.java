@@ -20,13 +20,16 @@ import java.util.TreeSet;
  */
 final class ReusableFiles {
 
-    /** The temporary name of a candidate file while it is hashed. A leftover one is deleted. */
+    /**
+     * The temporary name of a file while it is hashed to see whether the incoming snapshot can
+     * reuse it. A leftover file with this name is deleted.
+     */
     private static final String UNREAD = "unread";
 
     private final Disk incoming;
     private final List<SnapshotFile> missing = new ArrayList<>();
 
-    /** Finds the files that a directory lacks. */
+    /** Lists the snapshot's files that the {@code incoming} directory does not have yet. */
     ReusableFiles(Disk incoming, Manifest manifest) throws IOException {
         this.incoming = incoming;
         Set<String> present = new TreeSet<>(incoming.list().stream().map(Disk.Name::name).toList());
@@ -37,7 +40,10 @@ final class ReusableFiles {
         }
     }
 
-    /** Searches the live state's immutable files for the missing ones, and links the matches. */
+    /**
+     * Searches the live store's immutable files for those that the incoming snapshot still lacks,
+     * and hard-links each match into the snapshot's directory.
+     */
     void findIn(StateDisk disk, String live, String directory, StoreFactory stores)
             throws IOException {
         for (Disk.Name found : disk.directory(live).list()) {
@@ -52,7 +58,10 @@ final class ReusableFiles {
         }
     }
 
-    /** Renames a candidate file to its hash if the snapshot needs it. Returns whether it did. */
+    /**
+     * Checks whether the local file being examined is one that the incoming snapshot still needs.
+     * If so, renames it to its hash and returns true.
+     */
     private boolean recognise() throws IOException {
         Optional<SnapshotFile> wanted;
         try (DiskFile file = incoming.open(UNREAD)) {

@@ -69,8 +69,8 @@ public final class StateDirectories implements AutoCloseable {
             }
             IncomingSnapshot.removeHashNames(disk.directory(StateNames.state(number)));
             var directories = new StateDirectories(disk, stores, kind, number, live);
-            // A process that ended before its fsync may have left the marker only in the page
-            // cache.
+            // Sync even an existing marker file, which names the live state directory. The process
+            // that created it may have ended before its fsync.
             if (isNew) directories.mark(number);
             else disk.root().syncDirectory();
             for (Disk.Name name : disk.root().list()) directories.deleteIfOld(name);
@@ -139,18 +139,21 @@ public final class StateDirectories implements AutoCloseable {
         return checkpoints.take(live);
     }
 
-    /** Reads a part of a file of a snapshot that was taken here; empty if it does not exist. */
+    /** Reads part of a file of a snapshot that this node took; empty if there is no such file. */
     public Optional<Bytes> read(Bytes snapshot, int file, long offset, int length)
             throws IOException {
         return checkpoints.read(snapshot, file, offset, length);
     }
 
-    /** The keyspace directory and transaction checksums of an unreleased local snapshot. */
+    /**
+     * Reads the keyspace directory and the transaction checksums from a snapshot that this node has
+     * taken and still holds.
+     */
     public SnapshotContents contentsOf(Manifest snapshot) {
         return checkpoints.contentsOf(snapshot.id());
     }
 
-    /** Releases a snapshot that was taken here. */
+    /** Releases a snapshot that this node took, once it is no longer needed. */
     public void release(Bytes snapshot) throws IOException {
         checkpoints.release(snapshot);
     }
@@ -212,14 +215,15 @@ public final class StateDirectories implements AutoCloseable {
         finished = Optional.of(store);
         Optional<String> why =
                 stores.whyCorrupt(store).or(() -> kind.whyCorrupt(store, all.manifest()));
-        // The marker becomes durable when install() fsyncs the directory.
+        // This marker file records the snapshot's index. It becomes durable when install() fsyncs
+        // the directory.
         String marker = StateNames.installed(all.manifest().applied().index());
         if (why.isPresent()) drop();
         else disk.directory(incomingName()).create(marker, 0).close();
         return why;
     }
 
-    /** Durably makes the finished snapshot the live state. The old state is still open. */
+    /** Durably makes the finished snapshot the live state. Leaves the replaced store open. */
     public Store install(Bytes snapshot) throws IOException {
         pending(snapshot);
         InvariantViolation.require(finished.isPresent(), "%s is not finished", snapshot);

@@ -7,7 +7,7 @@ import java.io.IOException;
 /** The parent directory of a group's state directories on this node's disk. */
 public interface StateDisk {
 
-    /** The parent directory. Its list includes the names of the directories. */
+    /** The parent directory itself. Listing it also returns the names of its subdirectories. */
     Disk root();
 
     /** Opens a directory, and durably creates it if it is missing. */

@@ -10,7 +10,10 @@ import io.quorate.replica.snapshot.Manifest;
 
 import java.util.Optional;
 
-/** The kind of state in a store, as far as snapshots must read and verify it. */
+/**
+ * Whether a store belongs to a consensus group or to a quorum keyspace. This decides how its
+ * snapshots are read and verified.
+ */
 public enum StateKind {
     /** The state of a consensus group. */
     KEY_VALUE {
@@ -54,7 +57,7 @@ public enum StateKind {
             return RingStore.durable(store);
         }
 
-        // Report at least index 1, even for an empty keyspace: it is backed up too, and a snapshot
+        // Report an index of at least 1. An empty keyspace is backed up too, and a snapshot
         // manifest with index 0 is invalid.
         @Override
         Summary summary(Store store) {

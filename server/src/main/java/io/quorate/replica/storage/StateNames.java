@@ -57,7 +57,7 @@ final class StateNames {
         return highest("installed-[0-9]{1,18}", state);
     }
 
-    /** The number of the live state; 0 if no state is marked as live. */
+    /** The highest N for which a {@code state-N.live} marker file exists; 0 if there is none. */
     static long liveNumber(Disk root) throws IOException {
         return highest(MARK_REGEX, root);
     }

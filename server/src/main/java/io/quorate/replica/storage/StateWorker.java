@@ -30,7 +30,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
     public enum Cost {
         /** An fsync. */
         FORCE,
-        /** The read or write of a block. */
+        /** One read or write of a disk block. */
         BLOCK,
         /** No I/O of its own: the task waits only for earlier tasks. */
         NONE
@@ -95,7 +95,9 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
                 });
     }
 
-    /** Works on a snapshot of this node. A failure is reported, and gives an empty result. */
+    /**
+     * Runs a task on a snapshot of this node's state. Reports an I/O error, and then returns empty.
+     */
     private <T> Optional<T> orEmpty(Work<Optional<T>> work) {
         try {
             return work.run();

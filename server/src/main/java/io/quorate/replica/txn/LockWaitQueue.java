@@ -34,15 +34,18 @@ import java.util.stream.Stream;
  */
 public final class LockWaitQueue {
 
-    /** The most keys and ranges that may wait in total, since each turn scans them all. */
+    /**
+     * The most keys and ranges that all waiting requests may have in total, because every iteration
+     * of the event loop scans them all.
+     */
     static final int SPANS_MAX = 8_192;
 
     /** The most keys of a lease that are checked for locks before the lease is revoked. */
     private static final int LEASE_KEYS_MAX = 512;
 
     /**
-     * How long a keyspace deletion may wait. It is long, because the group's transactions must be
-     * removed first, which takes several log entries.
+     * How long a keyspace deletion may wait for the group's cross-group transactions to be removed.
+     * The limit is high, because removing them takes several log entries.
      */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
 
@@ -67,10 +70,13 @@ public final class LockWaitQueue {
     private final KeyValueMachine state;
     private final ReplicaObserver observer;
 
-    /** The locks that proposed entries will take. */
+    /** The key locks that entries already proposed will take once they are applied. */
     private final LockSet proposed = new LockSet();
 
-    /** The keys of refused writes whose retries keep their queue position, and until when. */
+    /**
+     * Queue positions reserved for refused writes, so that a retry does not lose its turn. Maps a
+     * write's keys to the time at which its reservation ends.
+     */
     private final Map<Footprint, Long> places = new LinkedHashMap<>();
 
     private List<Waiting> waiting = new ArrayList<>();
@@ -167,7 +173,7 @@ public final class LockWaitQueue {
         return Stream.concat(queued, arrived.stream()).toList();
     }
 
-    /** Asks for a turn when a lock may be gone, or a wait ends. */
+    /** Sets the alarm: to now if a lock may have been released, else to the earliest timeout. */
     public void arm(Alarm alarm, boolean knowsAllLocks) {
         if (waiting.isEmpty()) return;
         if (hasChanged || seenVersion != state.txns().version() || knewAllLocks != knowsAllLocks)

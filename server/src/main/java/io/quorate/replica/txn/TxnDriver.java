@@ -77,7 +77,10 @@ public final class TxnDriver {
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /** The steps applied or failed since the last tick. Any retry waits for the next tick. */
+        /**
+         * The two-phase commit steps that were applied or failed since the last tick. They are not
+         * proposed again before the next tick.
+         */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -147,11 +150,11 @@ public final class TxnDriver {
     }
 
     /**
-     * Keeps a group from beginning transactions on this node for a time, replacing any earlier
-     * pause.
+     * Stops a group from starting cross-group transactions on this node for a time. Replaces any
+     * earlier pause.
      *
-     * @return how many of its transactions are incomplete. Those whose first entry is not applied
-     *     yet count as one in total
+     * @return how many transactions that the group coordinates are incomplete. All those whose
+     *     first log entry is not applied yet add only 1 to the count
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -227,8 +230,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Removes transactions one timer tick after they complete. The caller may be waiting on a
-     * former leader, which needs that time to read the result and respond.
+     * Removes transactions one timer tick after they complete. A client may be waiting for the
+     * result at a former leader, which needs that tick to read the result and respond.
      */
     private void close(Group group) {
         Set<TxnId> earlier = group.complete;
@@ -253,7 +256,10 @@ public final class TxnDriver {
         host.post(step.group(), new ReplicaInput.TxnStep(write));
     }
 
-    /** Responds to the callers of complete transactions; false if the read limit was reached. */
+    /**
+     * Responds to the callers of complete transactions. Returns false if this run has reached its
+     * limit on the bytes of results that it reads.
+     */
     private boolean respond(long nowNanos) {
         for (int left = callers.size(); left > 0; left--) {
             Caller caller = callers.remove();
@@ -330,8 +336,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Describes a transaction known only by its locks: its coordinator has aborted it, or this
-     * node's replica of the coordinator group lags.
+     * Describes a transaction that this node knows only from the locks it holds. Either its
+     * coordinator has aborted it, or this node's replica of the coordinator group lags.
      */
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
         Optional<TxnTable> table = state(id.coordinator()).map(KeyValueMachine::txns);
@@ -345,7 +351,10 @@ public final class TxnDriver {
                 age(nowNanos, id));
     }
 
-    /** The callback of a transaction's first log entry. The caller then awaits completion. */
+    /**
+     * Receives the outcome of a cross-group transaction's first log entry. If that entry has only
+     * begun the transaction, the caller's response waits until the transaction completes.
+     */
     private final class Beginning implements WriteCallback {
 
         private final Group group;
@@ -387,7 +396,10 @@ public final class TxnDriver {
         }
     }
 
-    /** The callback of a proposed step. A later run retries a step that failed or did nothing. */
+    /**
+     * The callback for a proposed step of two-phase commit. If the step failed or had no effect,
+     * the driver proposes it again later.
+     */
     private final class Proposal implements WriteCallback {
 
         private final Group group;

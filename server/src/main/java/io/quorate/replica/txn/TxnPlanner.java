@@ -181,11 +181,11 @@ final class TxnPlanner {
 
     /**
      * The log entries that make a participant drop its records of transactions that their
-     * coordinators have closed, one entry per coordinator. A participant never aborts by itself,
-     * however long it hears nothing.
+     * coordinators have finished, one entry per coordinator. A participant never aborts by itself,
+     * however long a coordinator is silent.
      *
-     * @param worthIt selects the records that are worth a log entry. That entry also drops the
-     *     records of the same coordinator's other closed transactions
+     * @param worthIt selects the records that justify a log entry. That entry also drops the
+     *     records of the same coordinator's other finished transactions
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();
@@ -203,8 +203,8 @@ final class TxnPlanner {
     }
 
     /**
-     * The transactions that the coordinator of {@code id} still has open with a participant; empty
-     * unless the coordinator is known to have closed {@code id}.
+     * The transactions that the coordinator of {@code id} still has open with a participant. Empty
+     * unless {@code id} is known to be closed: aborted, or finished by every group.
      */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);
@@ -212,7 +212,7 @@ final class TxnPlanner {
         return table.filter(txns -> txns.hasClosed(id)).map(txns -> txns.openFor(participant));
     }
 
-    /** The groups that a transaction waits for. */
+    /** The groups that must act before a cross-group transaction can proceed. */
     List<GroupId> awaited(Transaction txn) {
         Stream<GroupId> groups = txn.participants().stream().map(TxnPart::group);
         if (txn.isAborted()) return List.of();

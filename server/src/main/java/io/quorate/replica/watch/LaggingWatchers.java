@@ -14,7 +14,10 @@ import java.util.SequencedSet;
  */
 final class LaggingWatchers {
 
-    /** The most watches that share a page, since each may get a message in the same turn. */
+    /**
+     * The most watches served from one page of changes. It bounds the messages that a page causes
+     * in one event loop iteration.
+     */
     private static final int SHARING_MAX = 512;
 
     /** One in this many pages goes to the watch that has waited longest, so that none starves. */
@@ -36,7 +39,8 @@ final class LaggingWatchers {
     }
 
     /**
-     * Removes and returns the watches that share the next page. At least one must be waiting.
+     * Removes and returns the watches that the next page of past changes will serve. At least one
+     * watch must be waiting.
      *
      * @param revisions the most revisions that a page can span
      */

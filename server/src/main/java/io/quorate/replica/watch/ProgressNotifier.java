@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides when watches get a progress notification. Every message to a watch postpones its
- * notification. The timer is not moved then, only checked when it fires, so a busy watch costs
- * nothing here.
+ * notification. To keep busy watches cheap, a message does not reschedule the watch's timer.
+ * Instead, when the timer fires, this class checks whether the notification is really due.
  */
 final class ProgressNotifier {
 

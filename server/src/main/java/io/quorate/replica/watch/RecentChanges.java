@@ -47,7 +47,10 @@ final class RecentChanges {
         while (bytes > bytesMax) drop();
     }
 
-    /** Drops the oldest changes while all groups' buffers together exceed the node's limit. */
+    /**
+     * Drops this group's oldest buffered changes while the buffers of all groups together exceed
+     * the node's limit.
+     */
     void shrinkToShare() {
         share.hold(bytes());
         long allowed = share.retainLimit();

@@ -133,7 +133,7 @@ public final class WatchHub {
         recent.reset(revision);
     }
 
-    /** Marks the watches that the last applied batch concerns. */
+    /** Wakes the watches whose keys were changed by the batch of entries just applied. */
     public void applied() {
         if (watchers.isEmpty()) return;
         if (!state.keyspaces().lastDeleted().isEmpty()) endDeleted();
@@ -183,7 +183,10 @@ public final class WatchHub {
         isQuarantined = false;
     }
 
-    /** Queues the waiting watches of deleted keyspaces, so that they are ended when served. */
+    /**
+     * Queues the waiting watches of deleted keyspaces, so that the next round of deliveries ends
+     * them.
+     */
     private void endDeleted() {
         for (Watcher watcher : watchers.values()) {
             boolean waits =
@@ -205,7 +208,10 @@ public final class WatchHub {
         continueFromStore(_ -> true);
     }
 
-    /** Resets the buffer after it missed changes, and lets the affected watches read the store. */
+    /**
+     * Resets the buffer of recent changes after it has missed some. Wakes the affected watches,
+     * which then read the missed changes from the store.
+     */
     private void continueFromStore(Predicate<Watcher> isConcerned) {
         ChangeId missed = ChangeId.first(revision + 1);
         restart();
@@ -246,7 +252,10 @@ public final class WatchHub {
         return Optional.ofNullable(watchers.get(id));
     }
 
-    /** Begins a turn: schedules due progress notifications, and ends leaderless watches. */
+    /**
+     * Begins an event loop iteration: schedules the progress notifications that are due. If the
+     * group has been without a leader for too long, ends the watches that require one.
+     */
     public void tick(long now, boolean hasLeader) {
         nowNanos = now;
         if (hasLeader) {
@@ -265,7 +274,10 @@ public final class WatchHub {
         if (ended == 0) leaderlessCheckNanos = nowNanos + LEADERLESS_CHECK_NANOS;
     }
 
-    /** Sets the timer for progress notifications, and for ending watches without a leader. */
+    /**
+     * Sets the timer for the next progress notification, and for the check that ends watches when
+     * the group has long had no leader.
+     */
     public void arm(Alarm alarm, boolean hasLeader) {
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
         if (weight == 0) return;
@@ -331,7 +343,8 @@ public final class WatchHub {
     }
 
     /**
-     * Ends a turn: sends events to the watches that are due, within the limits of one turn.
+     * Called at the end of an event loop iteration. Sends events to the watches that are due, up to
+     * the limits for one iteration.
      *
      * @param round the term or ballot round that this node is in
      */
@@ -387,7 +400,10 @@ public final class WatchHub {
         return bytes;
     }
 
-    /** Whether a watch can take a page now. If not, it is ended or waits for its sink. */
+    /**
+     * Whether a watch can take a page of events now. If it cannot, this method ends the watch, or
+     * makes it wait until its receiver is ready.
+     */
     private boolean awaitsPage(Watcher watcher) {
         long compacted = state.compactedRevision();
         if (isDeleted(watcher)) end(watcher, new WatchEnd.KeyspaceDeleted());
@@ -434,7 +450,7 @@ public final class WatchHub {
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
         // The watch still needs changes older than the in-memory buffer. Queue it for the next
-        // store read right away, so that it keeps sharing reads with the same watches.
+        // store read right away, so that it stays with the other watches that share its reads.
         else if (!recent.covers(watcher.next)) await(watcher, WaitState.FOR_A_READ);
         else queue(watcher);
     }

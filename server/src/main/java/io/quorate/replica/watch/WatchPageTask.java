@@ -20,7 +20,9 @@ public record WatchPageTask(
         int bytesMax,
         int rowsMax) {
 
-    /** Reads the page, on any thread. The caller passes the result to the hub. */
+    /**
+     * Reads the page of changes, on any thread. The caller passes the result to {@code WatchHub}.
+     */
     public WatchSignal read() {
         try (view) {
             return new WatchSignal.PageRead(watches, view.changes(readers, bytesMax, rowsMax));

@@ -1,6 +1,6 @@
 package io.quorate.replica.watch;
 
-/** The interface through which the watch hub requests store reads and turns. */
+/** Lets the watch hub read the store, and ask the event loop to run the hub again. */
 public interface WatchPorts {
 
     /** Runs {@link WatchPageTask#read} off the event loop, and posts its result to the hub. */

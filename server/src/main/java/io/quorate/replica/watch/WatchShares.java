@@ -3,14 +3,14 @@ package io.quorate.replica.watch;
 import io.quorate.core.BudgetShare;
 
 /**
- * A group's shares of the node's {@link WatchLimits}.
+ * One group's shares of the node-wide {@link WatchLimits}.
  *
- * @param watches the open watches
- * @param recent the bytes of recent changes
+ * @param watches its share of the number of open watches
+ * @param recent its share of the bytes for caching recent changes
  */
 public record WatchShares(BudgetShare watches, BudgetShare recent) {
 
-    /** Returns shares of the same budgets for another group of this node. */
+    /** Creates another group's shares, which draw on the same node-wide watch limits. */
     public WatchShares another() {
         return new WatchShares(watches.newShare(), recent.newShare());
     }

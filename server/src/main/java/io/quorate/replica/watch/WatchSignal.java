@@ -22,6 +22,8 @@ public sealed interface WatchSignal {
     /** The store was closed before the page was read. */
     record PageLost(List<Long> watches) implements WatchSignal {}
 
-    /** Wakes the hub, which had more watches to serve than fit into one event loop turn. */
+    /**
+     * Continues serving the watches, because they did not all fit into one event loop iteration.
+     */
     record Resume() implements WatchSignal {}
 }

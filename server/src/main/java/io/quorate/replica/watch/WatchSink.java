@@ -12,7 +12,7 @@ public interface WatchSink {
      */
     boolean isReady();
 
-    /** Authorizes the watch again. The hub calls this whenever the group's permissions change. */
+    /** Authorizes the watch again. Called whenever the group's permissions change. */
     default Access authorize(KeyValueMachine state) {
         return Access.ALLOWED;
     }

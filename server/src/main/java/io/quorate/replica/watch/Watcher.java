@@ -4,14 +4,14 @@ import io.quorate.core.access.Access;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.core.state.row.ChangeId;
 
-/** The hub's record of one watch: its filter and its position. */
+/** The server's record of one watch: which changes it wants, and the next one it needs. */
 final class Watcher {
 
     /** What the watch waits for. */
     enum WaitState {
         /** The watch is up to date, and waits for a new change. */
         FOR_CHANGES,
-        /** The watch is queued to get its next events or a progress notification. */
+        /** The watch waits in the queue to be sent its next events or a progress notification. */
         FOR_ITS_TURN,
         /** The watch waits until its sink can accept more. */
         FOR_ITS_SINK,
@@ -45,10 +45,13 @@ final class Watcher {
     /** Whether the watch's user is still authorized. */
     Access access = Access.ALLOWED;
 
-    /** The last revision to deliver, if the watch's user has lost the permission. */
+    /**
+     * The last revision to deliver. Unlimited until the watch's user loses permission to read the
+     * keys.
+     */
     long lastRevision = Long.MAX_VALUE;
 
-    /** Whether the watch should get a message in its turn, even if only to report its position. */
+    /** Whether the watch is owed a message, even one without events that only reports progress. */
     boolean needsProgress = true;
 
     /** When the watch should get a progress notification if there is no other message before. */
@@ -65,7 +68,7 @@ final class Watcher {
         this.sink = sink;
     }
 
-    /** How many times this watch counts against the node's limit of watches. */
+    /** How many watches this one counts as toward the node's limit. Long keys make it several. */
     int weight() {
         return 1 + (filter.span().from().size() + filter.span().to().size()) / BYTES_PER_WEIGHT;
     }

@@ -31,7 +31,7 @@ public record Access(
         DELETE
     }
 
-    /** Copies the list. */
+    /** Keeps an unmodifiable copy of {@code seen}. */
     public Access {
         seen = List.copyOf(seen);
     }

@@ -36,7 +36,10 @@ public final class CausalCheck {
         for (Promise promise : Promise.values()) verdicts.put(promise, new Verdict.Holds(0));
     }
 
-    /** The verdict on each promise. Each verdict counts the reads to which its promise applied. */
+    /**
+     * Checks a history against each consistency guarantee. Each verdict counts the reads to which
+     * its guarantee applied.
+     */
     public static Map<Promise, Verdict> of(Collection<Access> history, int copies) {
         List<Access> all =
                 history.stream().sorted(Comparator.comparingLong(Access::begunNanos)).toList();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class DataTypeCheck {
 
-    /** The number of distinct amounts by which a counter can be incremented. */
+    /** How many different increments a test can use on one counter. Each is a power of 4. */
     public static final int AMOUNTS = 31;
 
     private static final int ANOMALIES_MAX = 10;
@@ -43,7 +43,10 @@ public final class DataTypeCheck {
         removals = ofKey.stream().filter(it -> it.kind() == Access.Kind.DELETE).toList();
     }
 
-    /** The increment 4^number, where number is at least 0 and below {@link #AMOUNTS}. */
+    /**
+     * The amount of a counter's increment: 4^number, so that a sum shows which increments it
+     * includes. The number is at least 0 and below {@link #AMOUNTS}.
+     */
     public static long amount(int number) {
         return 1L << (2 * number);
     }
@@ -93,8 +96,8 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Splits a sum into its amounts, each as often as it was counted. Input that is not a single
-     * number is returned unchanged.
+     * Splits a counter's sum into the increments (powers of 4) that make it up, listing each as
+     * often as it was counted. Input that is not a single number is returned unchanged.
      */
     private static List<String> amounts(List<String> values) {
         if (values.size() != 1 || !values.getFirst().matches("[0-9]{1,19}")) return values;
@@ -119,9 +122,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Whether a read may still see the increments that a counter's delete removed. That is legal if
-     * the read may see an increment or a second delete that was concurrent with this delete: such a
-     * write can carry a replica's count from before the delete.
+     * Whether a read of a counter may legally include increments that this delete removed. It may
+     * if it can see an increment or another delete that was concurrent with this delete. Such a
+     * write can bring back a replica's count from before the delete.
      */
     private boolean isOverruled(Access delete, Access read) {
         if (!isCounter) return false;

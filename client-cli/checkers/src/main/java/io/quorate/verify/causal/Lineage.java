@@ -44,14 +44,20 @@ final class Lineage {
         };
     }
 
-    /** The values that this operation shows to be overwritten, directly or via other puts. */
+    /**
+     * The values known to be overwritten once this operation is done: those that a put replaced,
+     * and all that the values it saw had replaced, directly or indirectly.
+     */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());
         for (String value : access.seen()) gone.or(ancestors.getOrDefault(value, gone));
         return gone;
     }
 
-    /** Tests whether a read is consistent with having seen an earlier operation. */
+    /**
+     * Returns a test of an earlier operation: is this read's result consistent with having seen
+     * that operation?
+     */
     Predicate<Access> knownTo(Access read) {
         BitSet returned = live(read);
         BitSet explained = replaced(read);

@@ -10,11 +10,14 @@ import java.util.Locale;
 public enum Promise {
     /** A read returns only values that were put, and never both a value and its replacement. */
     EXACT_SIBLINGS,
-    /** A read reflects each earlier write whose replicas must overlap with its own. */
+    /**
+     * A read reflects each earlier write whose quorum must overlap with the read's (R + W exceeds
+     * N).
+     */
     QUORUMS_MEET,
     /**
-     * Once a read from a majority of replicas has completed, each later read from at least as many
-     * replicas reflects it.
+     * After a read from a majority of replicas has completed, every later read from at least as
+     * many replicas sees the writes that the first read saw.
      */
     READS_STAY,
     /** A read reflects the earlier writes of its session. */
@@ -31,11 +34,11 @@ public enum Promise {
     WRITES_FOLLOW_READS;
 
     /**
-     * Whether this promise requires {@code read} to reflect {@code other}, an earlier, completed
-     * operation on the same key.
+     * Whether this consistency guarantee requires {@code read} to reflect {@code other}, an
+     * earlier, completed operation on the same key.
      *
-     * @param observedNanos the start time of the latest put that {@code other}'s session made and
-     *     the reader's session has seen
+     * @param observedNanos of the puts by {@code other}'s session that the reader's session has
+     *     seen, the start time of the latest
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -28,7 +28,9 @@ final class Components {
     private final List<List<Integer>> found = new ArrayList<>();
     private int counter;
 
-    /** One call of the recursive algorithm: a transaction, and its edges that are left to visit. */
+    /**
+     * A stack frame that replaces one recursive call: a transaction, and its edges left to visit.
+     */
     private record Frame(int number, Iterator<Dependency> edges) {}
 
     private Components(Graph graph, Set<Kind> kinds) {

@@ -69,8 +69,8 @@ final class Graph {
     }
 
     /**
-     * Adds real-time dependencies only between transactions with no third one between them. The
-     * others follow from these.
+     * Adds a real-time dependency from each transaction to those that began after it ended. Omits
+     * the dependencies that follow by transitivity.
      */
     private void addRealTime() {
         List<Integer> byEnd = new ArrayList<>();

@@ -60,7 +60,10 @@ record Transaction(Operation operation, List<Step> steps) {
                 .toList();
     }
 
-    /** The reads of lists that this transaction has not yet read or appended to. */
+    /**
+     * The reads that are this transaction's first access to a list, and so show only others'
+     * writes.
+     */
     List<Step.Reads> readsOfOthers() {
         Set<String> used = new HashSet<>();
         List<Step.Reads> reads = new ArrayList<>();

@@ -64,7 +64,7 @@ public final class Durability {
                 (key, last) -> compare(replica, Optional.ofNullable(held.get(key)), last));
     }
 
-    /** Checks that some client wrote this pair, and that the write did not certainly fail. */
+    /** Checks that some client wrote this value to this key, in a write that may have succeeded. */
     private void origin(String replica, Response.Pair pair) {
         List<Operation> all = writers.getOrDefault(pair.key(), List.of());
         List<Operation> storers =

@@ -39,7 +39,10 @@ public final class SetCheck {
         }
     }
 
-    /** The keys written by puts are checked as one set, which has this name. No list has it. */
+    /**
+     * The name of the set that holds all keys written by puts. It cannot clash with the other sets,
+     * which are named after the keys of lists.
+     */
     private static final String KEYS = "";
 
     private SetCheck() {}

@@ -17,11 +17,11 @@ import java.util.Optional;
 public final class AppendList implements Model<AppendList.Prefix> {
 
     /**
-     * The state of the list during the search.
+     * The state of the list during the linearizability search.
      *
-     * @param size its length, in which all appended elements that no response shows together count
-     *     as one
-     * @param last its last element; empty if there is none
+     * @param size the list's length. Appended elements that no read ever returned add only 1 to it,
+     *     however many there are
+     * @param last the list's last element; empty if there is none
      */
     public record Prefix(int size, String last) {
 
@@ -113,7 +113,10 @@ public final class AppendList implements Model<AppendList.Prefix> {
         return elements(operation);
     }
 
-    /** Always true, since a read of the list returns every element that was appended. */
+    /**
+     * A write with an unknown outcome can always be dropped from the history if no read shows its
+     * element. A read returns the whole list, so an append has no other visible effect.
+     */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {
         return true;

@@ -47,7 +47,7 @@ public final class Counter implements Model<Long> {
         return Optional.empty();
     }
 
-    /** Always empty, since a sum does not show which adds made it. */
+    /** Returns empty: no response can identify one add, because a read shows only the sum. */
     @Override
     public Optional<String> mark(Operation operation) {
         return Optional.empty();

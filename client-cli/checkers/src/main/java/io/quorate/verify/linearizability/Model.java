@@ -40,14 +40,14 @@ public interface Model<S> {
     Optional<String> mark(Operation operation);
 
     /**
-     * The marks (written values) in this operation's response, which prove that their writes took
-     * effect.
+     * The written values that this operation's response shows. Each proves that the write of that
+     * value took effect.
      */
     List<String> marksSeen(Operation operation);
 
     /**
-     * Whether a write with an unknown outcome can be dropped from the history if no response shows
-     * its mark (its written value). True if responses cannot show its effect in any other way.
+     * Whether the checker may drop a write with an unknown outcome if no response contains its
+     * value. That is safe only if responses cannot reveal the write in any other way.
      */
     boolean isUnseenWithoutTrace(List<Operation> operations);
 }

@@ -32,8 +32,8 @@ final class PlacedSet {
     }
 
     /**
-     * The set as an array to hash and compare. Element 0 packs two counts: the words that follow
-     * it, and the leading all-ones words that are omitted.
+     * The set's bitmap, compacted for hashing and comparing. Leading 64-bit words with all bits set
+     * are omitted. Element 0 packs the number of words kept and the number omitted.
      */
     long[] words() {
         int length = Math.max(0, used - full);

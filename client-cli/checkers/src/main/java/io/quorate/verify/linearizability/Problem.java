@@ -17,8 +17,8 @@ record Problem(List<Operation> bound, List<Operation> open) {
 
     /**
      * Builds the problem from all operations of a key. Drops failed operations, and reads with an
-     * unknown outcome. Also drops a write with an unknown outcome if responses would have shown it
-     * and none does, which does not change the verdict.
+     * unknown outcome. Also drops a write with an unknown outcome if no response shows its value,
+     * and its effect could not show in any other way. That does not change the verdict.
      */
     static Problem of(Model<?> model, List<Operation> operations) {
         List<Operation> bound = new ArrayList<>();
@@ -28,7 +28,8 @@ record Problem(List<Operation> bound, List<Operation> open) {
             else if (operation.mayHaveWritten()) open.add(operation);
         }
         if (!open.isEmpty() && model.isUnseenWithoutTrace(operations)) {
-            // For each written value that no response shows, count the operations that write it.
+            // For each written value that appears in no response, count the operations that write
+            // it.
             Map<String, Integer> writers = new HashMap<>();
             for (Operation operation : operations)
                 model.mark(operation).ifPresent(mark -> writers.merge(mark, 1, Integer::sum));

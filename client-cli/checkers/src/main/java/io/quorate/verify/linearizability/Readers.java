@@ -35,7 +35,10 @@ final class Readers<S> {
         return numbers.computeIfAbsent(name, _ -> numbers.size());
     }
 
-    /** Records that the search has backtracked over a completed operation. */
+    /**
+     * Counts a completed operation as not linearized yet: at the start, or when the search
+     * backtracks.
+     */
     void waits(int operation) {
         if (needs[operation] != NONE) left[needs[operation]]++;
     }
@@ -46,8 +49,8 @@ final class Readers<S> {
     }
 
     /**
-     * Whether the step from {@code before} to {@code after} moves away for good from a state that a
-     * remaining operation still needs.
+     * Whether the step from {@code before} to {@code after} leaves a state that cannot recur,
+     * although an operation that is not linearized yet needs that state.
      */
     boolean areLeftBehind(S before, S after) {
         if (before.equals(after)) return false;

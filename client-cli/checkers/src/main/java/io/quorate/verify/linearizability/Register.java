@@ -178,8 +178,9 @@ public final class Register implements Model<Cell> {
     }
 
     /**
-     * True only if all operations are gets and puts. A delete or a conditional put can reveal that
-     * an earlier write took effect, without returning its value.
+     * Whether a write whose value nobody read cannot have shown in any other way. That holds only
+     * if all operations are gets and puts: a delete or a conditional put can reveal that an earlier
+     * write took effect, without returning its value.
      */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {

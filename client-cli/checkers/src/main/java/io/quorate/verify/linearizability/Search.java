@@ -201,8 +201,8 @@ final class Search<S> {
     }
 
     /**
-     * Places the first operation with an unknown outcome, from index {@code from} on, that was
-     * invoked by the time {@code before} and that the model allows.
+     * Extends the linearization by one operation with an unknown outcome. Takes the first from
+     * index {@code from} on that was invoked by the time {@code before} and that the model allows.
      */
     private boolean placeNextOpen(int from, long before) {
         for (int i = from; i < twins.length; i++) {
@@ -238,8 +238,9 @@ final class Search<S> {
     /**
      * Whether the search can skip the order "{@code open}, then {@code next}", where {@code open}
      * is a write with an unknown outcome. It can if {@code next} is also valid without that write,
-     * and overwrites it or commutes with it: the search tries {@code next} first in another branch.
-     * If both have unknown outcomes and commute, only the order of their invocations is tried.
+     * and overwrites it or commutes with it. Another branch, which tries {@code next} first, then
+     * reaches the same state. Two commuting writes with unknown outcomes are tried only in the
+     * order in which they were invoked.
      */
     private boolean couldPrecede(int open, int next, S after) {
         steps++;

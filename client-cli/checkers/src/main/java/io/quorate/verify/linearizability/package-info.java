@@ -1,11 +1,11 @@
 /**
- * Checks that a history is linearizable (Herlihy and Wing 1990), from what clients saw alone. The
- * search is Wing and Gong's (1993) and remembers the configurations that it has seen, as Lowe's
- * does (2017). It goes key by key, which is enough because linearizability is local (Herlihy and
- * Wing, theorem 1; P-compositionality of Horn and Kroening 2015). It must not trust revisions
- * further than a {@link io.quorate.verify.linearizability.Model} says.
+ * Checks that a history is linearizable (Herlihy and Wing 1990), using only what clients saw. It
+ * uses Wing and Gong's search (1993), with Lowe's cache of visited configurations (2017). It checks
+ * each key separately, which is enough because linearizability is local (Herlihy and Wing, theorem
+ * 1; P-compositionality of Horn and Kroening 2015). It may rely on the revisions in responses only
+ * as far as a {@link io.quorate.verify.linearizability.Model} specifies them.
  *
- * <p>Start reading at {@link io.quorate.verify.linearizability.Linearizability}; {@code Search} is
- * the search.
+ * <p>Start reading at {@link io.quorate.verify.linearizability.Linearizability}; {@code Search} has
+ * the algorithm.
  */
 package io.quorate.verify.linearizability;

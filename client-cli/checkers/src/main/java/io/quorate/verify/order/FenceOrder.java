@@ -25,16 +25,19 @@ public final class FenceOrder {
     private FenceOrder() {}
 
     /**
-     * The value that a holder puts.
+     * The value that a client puts while it holds the lock.
      *
-     * @param fence a number that is higher for each later holder
-     * @param write which of the holder's writes this is
+     * @param fence the fencing token, which is higher for each later holder
+     * @param write the number of this write among the holder's writes
      */
     public static String whileHeld(long fence, int write) {
         return "held-" + fence + "-" + write;
     }
 
-    /** The value that a client tries to put when it knows that its lock has ended. */
+    /**
+     * The value that a client writes with the fencing token of a lock that it knows it no longer
+     * holds. A correct store refuses that write.
+     */
     public static String afterEnd(long fence) {
         return ENDED + fence;
     }

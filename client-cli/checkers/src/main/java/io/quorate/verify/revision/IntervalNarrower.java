@@ -24,8 +24,9 @@ import java.util.Map;
 final class IntervalNarrower {
 
     /**
-     * An operation's sort key. Within a revision, rank 0 is the write that made it, 1 a read of it,
-     * and 2 a write with an unknown revision that began after it.
+     * An operation's sort key. Within one revision, the write that created the revision has rank 0,
+     * and reads of it have rank 1. Rank 2 is for a write whose own revision is unknown, but which
+     * began after a client saw this revision.
      */
     private record Place(int id, long revision, int rank) {}
 
@@ -49,8 +50,8 @@ final class IntervalNarrower {
     }
 
     /**
-     * Returns the operation with its narrowed interval. It may also be the one-key part of a range
-     * or transaction.
+     * Returns the operation with its narrowed time interval. The operation may also be the part of
+     * a range read or transaction that concerns one key.
      */
     Operation of(Operation operation) {
         Long invoked = times.get(operation.id());

@@ -30,7 +30,7 @@ final class Placement {
     private final List<Operation> completed;
     private final Map<Stored, Operation> unknownPuts;
 
-    /** The operations whose responses set a new highest revision, by their time of completion. */
+    /** The operations that returned a higher revision than any before, keyed by completion time. */
     private final NavigableMap<Long, Operation> highest = new TreeMap<>();
 
     Placement(History history) {
@@ -122,7 +122,7 @@ final class Placement {
         return operation.isUnknown() && operation.mayHaveWritten() && revisionOf(operation) < 0;
     }
 
-    /** All writes with an unknown outcome whose revision no response shows. */
+    /** The writes that have an unknown outcome, and whose revision appears in no response. */
     List<Operation> unplaced() {
         return unplaced;
     }
@@ -151,7 +151,7 @@ final class Placement {
         return anomalies;
     }
 
-    /** The revision that an operation made or saw; -1 if it is unknown. */
+    /** The revision that an operation created or read at; -1 if it is unknown. */
     long revisionOf(Operation operation) {
         if (operation.isOk()) return operation.revision();
         return revisions.getOrDefault(operation.id(), -1L);

@@ -58,7 +58,10 @@ final class Replay {
         for (Operation operation : placed) play(operation);
     }
 
-    /** Finds the longest read of each list. It shows where appends with unknown outcomes belong. */
+    /**
+     * Finds the longest value that was read for each list. That value shows the positions of
+     * appends whose outcome is unknown.
+     */
     private void findLongestLists() {
         for (Operation operation : placement.completed()) {
             List<Invocation> steps = operation.invocation().steps();
@@ -122,8 +125,8 @@ final class Replay {
     }
 
     /**
-     * Whether a get could return this response: the result of the last write with a known revision,
-     * or of a later write with an unknown one.
+     * Whether a get could return this response. It must match the last write whose revision is
+     * known, or a write whose revision is unknown and may be later.
      */
     private boolean mayShow(Operation operation, Invocation.Get get, Response response, long upTo) {
         if (certain.explains(get, response, 0, 0)) return true;
@@ -143,7 +146,7 @@ final class Replay {
                 && write.writtenValue().equals(Optional.of(found.value()));
     }
 
-    /** The keys whose responses the replay could neither explain nor prove wrong. */
+    /** The keys with a response that the replay could confirm neither as right nor as wrong. */
     Set<String> doubtful() {
         return doubtful;
     }
@@ -183,8 +186,8 @@ final class Replay {
     }
 
     /**
-     * Applies the appends with an unknown outcome that the list's observed order puts before this
-     * step.
+     * Applies the appends whose outcome is unknown, if reads of the list show that they came before
+     * this step.
      */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {

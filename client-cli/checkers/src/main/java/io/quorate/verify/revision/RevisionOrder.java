@@ -48,7 +48,7 @@ public final class RevisionOrder {
         var narrowing = new IntervalNarrower(history, placement);
         for (String key : replay.doubtful()) {
             Verdict searched = Linearizability.check(history, key, narrowing::of);
-            // The replay has already counted these operations as checked.
+            // Count 0 operations for this key, because the replay's verdict already counts them.
             verdict = verdict.and(searched.holds() ? new Verdict.Holds(0) : searched);
         }
         return verdict;

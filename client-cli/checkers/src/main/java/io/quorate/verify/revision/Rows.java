@@ -38,9 +38,9 @@ final class Rows {
     }
 
     /**
-     * Whether the store would give this response to a step now.
+     * Whether a correct store with these rows could give this response to the step.
      *
-     * @param low the least that unknown adds may have added to a counter
+     * @param low the least that increments with an unknown outcome may have added to the counter
      * @param high the most that they may have added
      */
     boolean explains(Invocation step, Response response, long low, long high) {

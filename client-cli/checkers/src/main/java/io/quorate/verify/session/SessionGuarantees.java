@@ -25,7 +25,7 @@ public final class SessionGuarantees {
     /** What the checker does at a position in the order of all events of the history. */
     private record Event(long position, Runnable action) {}
 
-    /** The operations with the highest revision that a session has read and written. */
+    /** A session's read with the highest revision, and its write with the highest revision. */
     private static final class SessionState {
 
         private Optional<Operation> read = Optional.empty();
@@ -48,7 +48,10 @@ public final class SessionGuarantees {
             return other.get().revision() > one.get().revision() ? other : one;
         }
 
-        /** The session's latest write or read, whichever the guarantee depends on. */
+        /**
+         * The session's latest write or its latest read, whichever of the two the given guarantee
+         * is about.
+         */
         Optional<Operation> floor(Guarantee guarantee) {
             return switch (guarantee) {
                 case READ_YOUR_WRITES, MONOTONIC_WRITES -> written;
@@ -74,7 +77,10 @@ public final class SessionGuarantees {
         return check(history, List.of(), Promises.ofAll(guarantees));
     }
 
-    /** Checks for each operation the guarantees that it has, also across merges of sessions. */
+    /**
+     * Checks each operation against the session guarantees that {@code promises} gives it. A
+     * session also inherits the earlier operations of any session that is merged into it.
+     */
     public static Verdict check(History history, List<Merge> merges, Promises promises) {
         var checker = new SessionGuarantees(promises);
         List<Event> events = new ArrayList<>();

@@ -48,9 +48,9 @@ public final class WatchCheck {
     }
 
     /**
-     * Checks all watchers.
+     * Checks that every watcher received the right events.
      *
-     * @param changes all that were made, in their order
+     * @param changes all changes that were made, in order
      * @param watchers what each watcher received
      */
     public static Verdict check(List<Change> changes, List<Watched> watchers) {

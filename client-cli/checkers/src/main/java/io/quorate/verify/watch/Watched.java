@@ -31,7 +31,7 @@ public record Watched(
         ALL,
         /** Puts alone. */
         PUTS,
-        /** Deletes alone. */
+        /** Only deletes. */
         DELETES
     }
 
@@ -48,7 +48,7 @@ public record Watched(
         shown = List.copyOf(shown);
     }
 
-    /** Whether the watcher requested a change. */
+    /** Whether this change matches the watch's key range and kinds of changes. */
     boolean wants(Change change) {
         boolean isWantedKind =
                 switch (kinds) {

@@ -31,10 +31,7 @@ final class AddressBook {
      */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /**
-     * For each endpoint, the value of the logical clock {@code mentions} when the endpoint was
-     * added.
-     */
+    /** For each endpoint, when it was added. Time is measured by the counter {@code mentions}. */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;
@@ -52,7 +49,10 @@ final class AddressBook {
 
     private boolean usesTokens;
 
-    /** The latest epoch that a member of the client's cluster has reported. */
+    /**
+     * The highest epoch that a member of the client's cluster has reported. The epoch rises at each
+     * restore or disaster failover.
+     */
     private long epoch;
 
     /** The members' own client addresses, by node, as a member last reported them. */

@@ -25,9 +25,9 @@ public final class CallMachine {
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
-     * The upper limit on the period before a write's deadline in which it is not retried; the
-     * period is otherwise a tenth of the timeout. A retry that late would probably time out, and
-     * turn the outcome "not done" into "unknown".
+     * A write is not retried in the last tenth of its timeout, and this constant caps that period.
+     * A retry that late would probably time out, and turn a definite failure into an unknown
+     * outcome.
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
@@ -385,8 +385,9 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // Each unanswered attempt doubles the read timeout. The first one through a load balancer
-        // does not, because the new connection may reach the same silent member and wait again.
+        // Each unanswered attempt doubles the read timeout, except the first one through a load
+        // balancer. The retry may reach the same unresponsive member, and would then wait twice as
+        // long.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();

@@ -1,6 +1,6 @@
 package io.quorate.client.core;
 
-/** What a call asks its driver to do. */
+/** An action that a call's state machine asks the surrounding I/O code to perform. */
 public sealed interface Effect {
 
     /**

@@ -26,7 +26,7 @@ final class EndpointErrors {
         note(endpoint, said.isEmpty() ? what : said + ", then " + what);
     }
 
-    /** Records why the sign-in failed. That is reported until an endpoint has a newer error. */
+    /** Records why the sign-in failed. Error messages show this until an endpoint fails again. */
     void notSignedIn(String problems) {
         ofSignIn = problems;
     }

@@ -18,12 +18,12 @@ public record Failure(
         LeaderHint leader,
         Optional<Floors.Place> receipt) {
 
-    /** A failure that names no revision containing the operation. */
+    /** Creates a failure without a receipt (the revision at which the operation took effect). */
     public Failure(Outcome outcome, Reason reason, String message, LeaderHint leader) {
         this(outcome, reason, message, leader, Optional.empty());
     }
 
-    /** The failure of an operation that was done, although the server answered with an error. */
+    /** A failure for an operation that took effect, although the server returned an error. */
     static Failure ofDone(Input.Refused refused, LeaderHint leader) {
         return new Failure(
                 Outcome.DONE, refused.reason(), refused.message(), leader, refused.receipt());

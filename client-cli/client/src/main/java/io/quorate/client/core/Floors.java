@@ -35,7 +35,10 @@ public record Floors(
     /** The most quorum keyspaces that one session can track. */
     public static final int VECTORS_MAX = 16;
 
-    /** The floors of a new session. */
+    /**
+     * The value for a new session. It has read and written nothing, so it needs no minimum
+     * revision.
+     */
     public static final Floors NONE = new Floors(0, 0, new TreeMap<>(), new TreeMap<>());
 
     /**
@@ -57,13 +60,13 @@ public record Floors(
      * The origin of a response.
      *
      * @param clusterId the cluster of the member that answered
-     * @param epoch the epoch of its state
+     * @param epoch a number that rises at each restore or disaster failover of the cluster
      * @param revision the revision that the write made or the read shows
-     * @param group the group whose changes the revision counts
+     * @param group the consensus group that the revision belongs to
      */
     public record Place(long clusterId, long epoch, long revision, int group) {
 
-        /** The origin of a response from group 1. */
+        /** Shorthand for a response that came from group 1, which holds the default keyspace. */
         public Place(long clusterId, long epoch, long revision) {
             this(clusterId, epoch, revision, FIRST_GROUP);
         }
@@ -92,7 +95,10 @@ public record Floors(
         }
     }
 
-    /** The floors of a session that has used no quorum keyspace. */
+    /**
+     * Creates the floors (minimum revisions for reads) of a session that has used no quorum
+     * keyspace.
+     */
     public Floors(
             long clusterId,
             long epoch,
@@ -123,20 +129,20 @@ public record Floors(
         return clusterId == 0 && groups.isEmpty() && vectors.isEmpty() && rings.isEmpty();
     }
 
-    /** The floors after a read with this origin. */
+    /** The session's floors (minimum revisions) after a read that saw the given revision. */
     public Floors afterRead(Place shown) {
         return after(shown, new Floor(shown.revision(), 0));
     }
 
-    /** The floors after a write with this origin. */
+    /** The session's floors (minimum revisions for reads), raised to include a write. */
     public Floors afterWrite(Place made) {
         return after(made, new Floor(0, made.revision()));
     }
 
     /**
-     * Raises the floors after a response. A response from another cluster or a later epoch starts a
-     * new session, because members reject the old one. A response from an earlier epoch is late,
-     * and changes nothing.
+     * Raises the session's minimum revisions (floors) after a response. A response from another
+     * cluster or a later epoch starts a new session, because members reject the old one. A response
+     * from an earlier epoch is outdated, and changes nothing.
      */
     private Floors after(Place place, Floor floor) {
         if (place.epoch() < epoch) return this;
@@ -148,11 +154,11 @@ public record Floors(
     }
 
     /**
-     * Drops the deleted consensus groups and quorum keyspaces: those that are in a request's
-     * session token, but that the member left out of the response's token.
+     * A copy without the minimum revisions (floors) of deleted groups and quorum keyspaces. One
+     * counts as deleted if it is in the request's session token, but not in the response's.
      *
-     * @param sent the floors of the request
-     * @param answered the floors of its response
+     * @param sent the floors in the request's token
+     * @param answered the floors in the response's token
      */
     public Floors withoutEnded(Floors sent, Floors answered) {
         if (answered.clusterId != clusterId || answered.epoch != epoch || sent.epoch != epoch)
@@ -193,10 +199,10 @@ public record Floors(
     }
 
     /**
-     * The floors of a session that has seen everything that either of two has seen.
+     * Merges two sessions' lower bounds for reads. The result covers all that either has seen.
      *
-     * @throws IllegalArgumentException if they belong to two clusters or epochs, because no read
-     *     can show both
+     * @throws IllegalArgumentException if they belong to different clusters, or a restore or
+     *     failover lies between them, because no read could satisfy both
      */
     public Floors join(Floors other) {
         if (isNone()) return other;

@@ -15,7 +15,7 @@ public sealed interface Input {
      */
     record Answered(String node) implements Input {}
 
-    /** A part of a streamed response has come. The caller has received nothing yet. */
+    /** A part of a streamed response has arrived, but nothing was passed on to the caller yet. */
     record PartArrived() implements Input {}
 
     /**
@@ -29,10 +29,10 @@ public sealed interface Input {
     record PageWanted(long deadlineNanos) implements Input {}
 
     /**
-     * The asked endpoint has refused the request with an error of the protocol.
+     * The endpoint has answered the request with one of Quorate's own errors.
      *
      * @param retryAfterNanos how long it asks the client to wait; 0 if waiting does not help
-     * @param receipt if the operation was done: a revision that contains it
+     * @param receipt if the operation took effect despite the error: a revision that includes it
      * @param clusterId the endpoint's cluster; 0 if it did not name one
      */
     record Refused(
@@ -45,7 +45,9 @@ public sealed interface Input {
             long clusterId)
             implements Input {
 
-        /** A rejection that names neither a revision nor the member's cluster. */
+        /**
+         * Creates a refusal without a cluster id or a receipt (the revision of an applied write).
+         */
         public Refused(
                 Outcome outcome,
                 Reason reason,

@@ -10,7 +10,7 @@ final class NumberRanges {
 
     private NumberRanges() {}
 
-    /** The fewest ascending ranges that have the numbers of both lists. */
+    /** The union of two lists of ranges, as the fewest possible ranges, in ascending order. */
     static List<Long> union(List<Long> one, List<Long> other) {
         var ends = new TreeMap<Long, Long>();
         for (List<Long> bounds : List.of(one, other)) {

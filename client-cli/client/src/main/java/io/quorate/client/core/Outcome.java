@@ -1,6 +1,6 @@
 package io.quorate.client.core;
 
-/** Whether an operation that ended in an error took effect. There is no fourth case. */
+/** Whether an operation that ended in an error took effect: no, yes, or unknown. */
 public enum Outcome {
     /** The operation did not take effect and never will: it may be sent again. */
     NOT_DONE,

@@ -46,7 +46,8 @@ final class PendingOperations<O> {
     /**
      * Takes the waiting operations that fit into a batch, and counts them as sent.
      *
-     * @param tooLate receives operations that it is too late to send
+     * @param tooLate receives the operations that are not sent because their deadline has passed or
+     *     is too near
      */
     List<O> nextBatch(long nowNanos, Consumer<Piped<O>> tooLate) {
         int max = PipelineMachine.BATCH_OPERATIONS_MAX;
@@ -91,8 +92,8 @@ final class PendingOperations<O> {
     }
 
     /**
-     * Removes and returns the rejected operations. Called when a later write has succeeded, so that
-     * retrying them would break the order.
+     * Removes and returns the rejected operations. Called when a later write has succeeded, because
+     * retrying them after that write would break the pipeline's order.
      */
     List<Piped<O>> overtaken() {
         if (rejected.isEmpty()) return List.of();

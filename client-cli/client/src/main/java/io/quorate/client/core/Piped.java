@@ -54,7 +54,7 @@ public final class Piped<O> {
         return deadlineNanos;
     }
 
-    /** Records that a member rejected the operation as not done. */
+    /** Records that a member rejected an attempt of the operation without executing it. */
     void markRejected() {
         wasRejected = true;
     }

@@ -13,8 +13,8 @@ public sealed interface PipelineEffect<O> {
     record Open<O>(Endpoint to) implements PipelineEffect<O> {}
 
     /**
-     * Connect to this endpoint. If that works while the stream lasts, report {@link
-     * PipelineInput.LeaderConnected}.
+     * Connect to the leader at this endpoint. If that succeeds while the current stream is still
+     * open, report {@link PipelineInput.LeaderConnected}.
      */
     record ProbeLeader<O>(LeaderHint leader, Endpoint at) implements PipelineEffect<O> {}
 
@@ -24,16 +24,18 @@ public sealed interface PipelineEffect<O> {
     /** Send nothing more on the stream. The server ends it after its last response. */
     record Finish<O>() implements PipelineEffect<O> {}
 
-    /** End the stream. The driver still reports its end. */
+    /**
+     * Tells the driver to abort the stream. The driver must still report when the stream has ended.
+     */
     record Abandon<O>() implements PipelineEffect<O> {}
 
-    /** Nothing to do before {@link PipelineMachine#dueNanos()} or a leader is found. */
+    /** Do nothing until a leader is found or the time {@link PipelineMachine#dueNanos()} comes. */
     record Wait<O>() implements PipelineEffect<O> {}
 
     /** Tell every waiting call of this client that the leader is found. */
     record WakeWaiting<O>() implements PipelineEffect<O> {}
 
-    /** Hand the latest result to the caller. */
+    /** Complete the operation with the result that has just arrived from the server. */
     record Succeed<O>(O operation) implements PipelineEffect<O> {}
 
     /** Hand the failure to the caller. */

@@ -26,7 +26,7 @@ public sealed interface PipelineInput<O> {
     /** The next result of the stream: its operation failed. */
     record Refused<O>(Input.Refused refusal) implements PipelineInput<O> {}
 
-    /** The server ended the stream. Operations without a result were not done. */
+    /** The server ended the stream. The operations that got no result did not take effect. */
     record Ended<O>(Input.Refused why) implements PipelineInput<O> {}
 
     /**

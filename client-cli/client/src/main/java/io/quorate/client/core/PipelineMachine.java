@@ -40,7 +40,7 @@ public final class PipelineMachine<O> {
         OPEN,
         /** The machine sends nothing more on the stream, because a member refused an operation. */
         ENDING,
-        /** The machine closes the stream, which has no operation on it. */
+        /** The stream is being closed because no operation is using it. */
         CLOSING_UNUSED,
         ABANDONING,
         PAUSING
@@ -62,8 +62,9 @@ public final class PipelineMachine<O> {
     private long probedNanos;
 
     /**
-     * While a follower forwards the current stream: the leader, once a direct connection to it
-     * works. The pipeline moves there when the stream has returned all its results.
+     * The leader, if a follower is forwarding the current stream and a direct connection to the
+     * leader is ready. The pipeline switches to that connection once the stream has returned all
+     * its results.
      */
     private Optional<LeaderHint> connectedLeader = Optional.empty();
 
@@ -77,9 +78,9 @@ public final class PipelineMachine<O> {
     private long memberFoundNanos = Long.MIN_VALUE;
 
     /**
-     * A pipeline without a stream.
+     * Creates a pipeline that has not opened a stream yet.
      *
-     * @param kind decides where its streams go
+     * @param kind the kind of call, which decides the member that its streams go to
      */
     public PipelineMachine(Routing routing, CallKind kind) {
         this.routing = routing;
@@ -139,7 +140,7 @@ public final class PipelineMachine<O> {
         return stepOfStream(nowNanos, input);
     }
 
-    /** Takes an input from the stream. */
+    /** Handles an input that concerns the pipeline's stream, such as a response or its end. */
     private List<PipelineEffect<O>> stepOfStream(long now, PipelineInput<O> input) {
         if (input instanceof PipelineInput.Writable) return writable(now);
         if (input instanceof PipelineInput.Answered<O> result) return answered(now, result.node());
@@ -188,7 +189,7 @@ public final class PipelineMachine<O> {
         return goOn(now);
     }
 
-    /** Opens the next stream if operations wait. */
+    /** Opens a new stream if any operations are waiting to be sent; otherwise goes idle. */
     private List<PipelineEffect<O>> goOn(long now) {
         state = State.IDLE;
         return pending.anyWaits() ? openNext(now) : List.of();
@@ -387,7 +388,10 @@ public final class PipelineMachine<O> {
         return effects;
     }
 
-    /** Requeues rejected operations and backs off, once their stream has been closed. */
+    /**
+     * Handles the end of a stream that this client closed because a member rejected an operation.
+     * Requeues the rejected operations, and backs off.
+     */
     private List<PipelineEffect<O>> endedAsAsked(long now) {
         pending.streamEnded(Piped::markRejected);
         return pause(now, 0);
@@ -432,8 +436,8 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * Ends an operation for its caller. If it is on the stream, it stays there until its result
-     * comes.
+     * Fails an operation for its caller. If the operation was already sent, the pipeline keeps
+     * tracking it until its result arrives.
      */
     private List<PipelineEffect<O>> drop(Piped<O> operation, Reason reason, String message) {
         if (operation.isCompleted) return List.of();

@@ -24,10 +24,13 @@ public final class Routing {
     /** The first pause of a call after every endpoint has refused it, before jitter. */
     public static final long PAUSE_FIRST_NANOS = 10_000_000L;
 
-    /** The longest pause of a call, if few calls wait. */
+    /** The longest backoff before a call is retried, as long as few calls are backing off. */
     public static final long PAUSE_MAX_NANOS = 50_000_000L;
 
-    /** The longest pause of a call if many wait. The success of another call ends it early. */
+    /**
+     * The longest backoff before a retry while many calls are backing off. The backoff ends early
+     * when another call succeeds.
+     */
     public static final long PAUSE_CROWDED_MAX_NANOS = 200_000_000L;
 
     /**
@@ -58,7 +61,10 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
-    /** How long after a failover calls try the first configured (nearest) endpoint again. */
+    /**
+     * After the client fails over to another endpoint, it waits this long before it tries the first
+     * configured (nearest) one again.
+     */
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
@@ -71,8 +77,8 @@ public final class Routing {
 
     /**
      * If members report no leader for this long, the client also tries the addresses that the other
-     * members advertise. This is longer than an election. It covers the promotion of a standby
-     * site, after which the old primary site never has a leader again.
+     * members advertise. The time is longer than an election. This lets the client find a promoted
+     * standby site, since the old primary site never has a leader again.
      */
     static final long LEADERLESS_NANOS_MAX = 3_000_000_000L;
 
@@ -87,12 +93,15 @@ public final class Routing {
     /** A bit for each endpoint that failed to serve its last request for this group. */
     private long avoided;
 
-    /** When calls next return to the first configured endpoint; empty before the first call. */
+    /**
+     * When to undo a failover next, so that calls prefer the first configured endpoint again. Empty
+     * before the first call.
+     */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
     /**
-     * When calls last returned to the nearest member (the first configured endpoint). A response to
-     * a request sent before then must not change which endpoint is preferred.
+     * When the client last switched back to its nearest member, the first configured endpoint. A
+     * response to a request sent before that time must not change the preferred endpoint.
      */
     private long lastReturnNanos = Long.MIN_VALUE;
 
@@ -110,7 +119,10 @@ public final class Routing {
     /** The leader that this client cannot reach, so that members forward calls to it; or none. */
     private LeaderHint unreachable = LeaderHint.NONE;
 
-    /** When to stop forwarding, and try the unreachable leader directly again. */
+    /**
+     * Until this time, calls reach the leader through other members. Then it is tried directly
+     * again.
+     */
     private long forwardedUntilNanos;
 
     private long forwardingNanos = FORWARDING_NANOS_FIRST;
@@ -145,7 +157,10 @@ public final class Routing {
         this.succeeded = succeeded;
     }
 
-    /** The routing of another group on the same members, which has a leader of its own. */
+    /**
+     * Creates the routing for another group. It shares the members' addresses with this one, but
+     * tracks that group's own leader.
+     */
     public Routing forAnotherGroup(Consumer<LeaderHint> itsSucceeded) {
         return new Routing(book, random, itsSucceeded);
     }
@@ -160,12 +175,15 @@ public final class Routing {
         return book.usesTokens() ? TOKEN_RETRIES_MAX : 1;
     }
 
-    /** The endpoint of an address. Adds it if it is new, unless configured ones fill the table. */
+    /**
+     * The endpoint of an address. A new address is added to the table of endpoints, unless the
+     * table is full of configured ones.
+     */
     public Optional<Endpoint> endpointOf(String address) {
         return book.endpointOf(address);
     }
 
-    /** Adds one of several addresses of a configured name. */
+    /** Adds an address as an alias of a configured endpoint, such as one IP of its host name. */
     public void alsoGiven(String address) {
         book.alsoGiven(address);
     }
@@ -195,8 +213,8 @@ public final class Routing {
 
     /**
      * If a configured endpoint is unresponsive, adds the members' advertised addresses as
-     * endpoints. If the member behind that endpoint now advertises another address, the client
-     * treats it as an alias of the configured one.
+     * endpoints. If the member behind that endpoint has moved, its new address becomes an alias of
+     * that endpoint.
      */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
@@ -259,7 +277,10 @@ public final class Routing {
         book.met(itsCluster, epoch);
     }
 
-    /** The latest epoch of the cluster that the client has seen. */
+    /**
+     * The highest epoch that the client has seen. The epoch rises at each restore or disaster
+     * failover.
+     */
     public long epoch() {
         return book.epoch();
     }
@@ -287,10 +308,11 @@ public final class Routing {
     }
 
     /**
-     * The endpoint that a call tries next. The order is: the leader, if that helps the call; the
-     * configured endpoints, starting with the one that last worked; those from leader hints; those
-     * that recently failed to serve a request (for a local read, these keep their normal position);
-     * and last the unresponsive ones, so that one that hangs does not delay every call.
+     * The endpoint that a call tries next. First comes the leader, if that helps the call. Then
+     * come the configured endpoints, starting with the one that last worked, and then those learned
+     * from leader hints. Endpoints that recently failed to serve a request come after these, unless
+     * the call is a local read. Unresponsive endpoints come last, so that one that hangs does not
+     * delay every call.
      *
      * @param tried a bit for each endpoint that the call has asked in this round
      */
@@ -352,11 +374,12 @@ public final class Routing {
     }
 
     /**
-     * Where to retry after a non-leader rejected a request: at the named leader, or at the same
-     * member, which then forwards it. Empty if the hint leads to no untried endpoint.
+     * Where to retry after a non-leader rejected a request: at the leader that it named or, if the
+     * client cannot reach that leader, at the same member, which then forwards the request. Empty
+     * if the named leader is unknown or was already tried.
      *
      * @param isHandedOn whether the member was asked to forward the rejected request
-     * @param tried a bit for each endpoint's index that was asked in this round
+     * @param tried a bit mask, by index, of the endpoints already asked in this round
      */
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
@@ -423,8 +446,9 @@ public final class Routing {
     }
 
     /**
-     * Records that a read succeeded, and prefers that endpoint for later reads. The exception is a
-     * linearizable read that was sent there only because the endpoint is the leader.
+     * Records that a read succeeded, and prefers its endpoint for later reads. A linearizable read
+     * at the leader does not change the preference, since it went to that endpoint only because it
+     * leads.
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
@@ -456,8 +480,8 @@ public final class Routing {
     }
 
     /**
-     * Makes calls try this endpoint after the others. That lasts until it serves a request, or
-     * until calls next return to the nearest member.
+     * Makes calls try this endpoint last. That ends when the endpoint serves a request, or at the
+     * periodic reset that makes calls prefer the first configured (nearest) endpoint again.
      */
     void avoid(long nowNanos, Endpoint endpoint) {
         notLeading(endpoint);
@@ -465,7 +489,10 @@ public final class Routing {
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
-    /** Periodically undoes a failover, so that calls prefer the first configured endpoint. */
+    /**
+     * Periodically switches back to the first configured endpoint, if calls have failed over to
+     * another.
+     */
     void returnIfDue(long nowNanos) {
         if (nextReturnNanos.isPresent()) {
             if (nowNanos - nextReturnNanos.getAsLong() < 0) return;
@@ -477,7 +504,7 @@ public final class Routing {
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
-    /** How long a connection to an endpoint may take before another one is asked. */
+    /** How long to wait for a connection to this endpoint before trying another endpoint. */
     long connectTimeoutNanos(Endpoint endpoint) {
         return book.isSilent(endpoint) && !isLeader(endpoint)
                 ? SILENT_CONNECT_TIMEOUT_NANOS
@@ -498,7 +525,7 @@ public final class Routing {
         }
     }
 
-    /** Counts a call as waiting, and returns its jittered backoff. */
+    /** Adds a call to the count of those waiting to retry, and returns its backoff with jitter. */
     long pauseNanos(int rounds) {
         long pause = PAUSE_MAX_NANOS;
         if (rounds < 8) pause = Math.min(pause, PAUSE_FIRST_NANOS << (rounds - 1));

@@ -16,12 +16,14 @@ public record Tenure(long client, long ttlNanos) {
     /** A failed renewal is retried after the time to live divided by this number. */
     private static final int RETRIES_PER_TTL = 30;
 
-    /** The time between two renewals. */
+    /** The time between two renewals of the client's registration. */
     public long pauseNanos() {
         return ttlNanos / RENEWALS_PER_TTL;
     }
 
-    /** The timeout of one renewal, after which the client begins another. */
+    /**
+     * The timeout of one attempt to renew the client's registration. The client then tries again.
+     */
     public long patienceNanos() {
         return ttlNanos / RENEWALS_PER_TTL;
     }
@@ -31,7 +33,10 @@ public record Tenure(long client, long ttlNanos) {
         return ttlNanos / RETRIES_PER_TTL;
     }
 
-    /** Whether a renewal that failed for this reason means that the registration is lost. */
+    /**
+     * Whether a keep-alive that failed for this reason means that the cluster has dropped the
+     * client's registration for exactly-once writes.
+     */
     public static boolean isOver(Reason why) {
         return why == Reason.CLIENT_UNKNOWN;
     }

@@ -16,7 +16,7 @@ public sealed interface WatchEffect<E> {
      */
     record Open<E>(Endpoint to, long from) implements WatchEffect<E> {}
 
-    /** End the stream. The driver still reports its end. */
+    /** Close the stream. The driver must still report when the stream has ended. */
     record Abandon<E>() implements WatchEffect<E> {}
 
     /** Give the caller all matching changes of one revision. */

@@ -23,7 +23,7 @@ public sealed interface WatchInput<E> {
     record Arrived<E>(List<Dated<E>> events, long through) implements WatchInput<E> {}
 
     /**
-     * The asked endpoint has refused or ended the watch with an error of the protocol.
+     * The endpoint has refused or ended the watch with an error of Quorate's API.
      *
      * @param clusterId the endpoint's cluster; 0 if it did not name one
      */

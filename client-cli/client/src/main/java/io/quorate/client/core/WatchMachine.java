@@ -31,7 +31,10 @@ public final class WatchMachine<E> {
     /** The first pause after every endpoint has refused the watch, before jitter. */
     private static final long PAUSE_FIRST_NANOS = 20_000_000L;
 
-    /** The longest pause. It is long because many watches may look for the cluster at once. */
+    /**
+     * The longest backoff before a watch reconnects. It is long because many watches may be
+     * reconnecting at once.
+     */
     private static final long PAUSE_MAX_NANOS = 2_000_000_000L;
 
     /** The longest pause while the client signs in, before jitter. */
@@ -67,9 +70,10 @@ public final class WatchMachine<E> {
     private Reason lastReason = Reason.UNREACHABLE;
 
     /**
-     * @param from the first revision to show; 0: that of the next change
-     * @param progressNanos the time between progress marks that the client has asked for
-     * @param beginByNanos when the first stream must have begun
+     * @param from the first revision to deliver; 0 to start with the next change
+     * @param progressNanos the interval between progress notifications that the client has asked
+     *     for
+     * @param beginByNanos the deadline for establishing the watch's first stream
      */
     public WatchMachine(Routing routing, long from, long progressNanos, long beginByNanos) {
         this.routing = routing;
@@ -184,7 +188,10 @@ public final class WatchMachine<E> {
         routing.responded(target);
     }
 
-    /** Holds the new events. Returns what is wrong if they are out of order. */
+    /**
+     * Buffers new events until their revision is complete. Returns an error message if they are out
+     * of order, or too many.
+     */
     private Optional<String> add(List<WatchInput.Dated<E>> events, long through) {
         if (next > 0 && through < next - 1) {
             return Optional.of("through " + through + " is below " + (next - 1));
@@ -268,7 +275,10 @@ public final class WatchMachine<E> {
         };
     }
 
-    /** Gives the endpoint up if it is not connected or does not answer in time. */
+    /**
+     * Handles a timeout while the watch's stream is still opening. Abandons the endpoint if there
+     * is no connection yet, or if the time for its answer is up.
+     */
     private List<WatchEffect<E>> stillUnopened(long now, Sent sent) {
         boolean isTooLate = !hasBegun && now >= beginByNanos;
         if (sent == Sent.NEVER || isTooLate || now >= openTimeoutEndsNanos) return abandon();

@@ -24,7 +24,10 @@ final class ObjectDump {
     private static final List<String> OF_QUORATE =
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease", MORE_VALUES);
 
-    /** The limit on one key's values in a dump. It is more than any quorum keyspace accepts. */
+    /**
+     * The most bytes that a dump may hold for the concurrent values of one key. No quorum keyspace
+     * accepts that much.
+     */
     private static final int SIBLING_BYTES_MAX = 8 << 20;
 
     private static final List<String> OF_ETCD =

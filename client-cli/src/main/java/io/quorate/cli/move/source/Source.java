@@ -20,10 +20,11 @@ public interface Source extends Closeable {
     record Position(long revision, long entries, Bytes lastKey) {}
 
     /**
-     * The result of checking a source.
+     * The result of checking an import's source.
      *
-     * @param identity differs for a source with other keys
-     * @param revision its latest revision; 0 if it has none
+     * @param identity a text that tells this source from others, such as etcd's cluster id or a
+     *     file's size and checksum
+     * @param revision the source's latest revision; 0 if it has none
      * @param etcdRevision the highest etcd revision that the source shows; 0 if its keys are not
      *     from etcd
      */
@@ -32,6 +33,9 @@ public interface Source extends Closeable {
     /** Validates the source as far as possible, before the import stores its first key. */
     Checked check(BooleanSupplier isInterrupted) throws IOException;
 
-    /** Reads the keys with a prefix that come after a position, and returns warnings. */
+    /**
+     * Passes the keys that have the prefix to the sink, resuming after the given position. Returns
+     * any warnings.
+     */
     List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException;
 }

@@ -16,7 +16,10 @@ public final class NodeProcess extends NodeRunner {
 
     private Optional<Process> process = Optional.empty();
 
-    /** See {@link NodeRunner#NodeRunner}. */
+    /**
+     * Creates a runner without starting the process. For the parameters, see {@link
+     * NodeRunner#NodeRunner}.
+     */
     public NodeProcess(String id, String httpAddress, Path log) {
         super(id, httpAddress, log);
     }

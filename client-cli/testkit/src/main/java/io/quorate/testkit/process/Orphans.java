@@ -16,10 +16,10 @@ public final class Orphans {
     }
 
     /**
-     * Runs shell commands when this JVM ends or, if it is earlier, when the input of the returned
-     * shell is closed.
+     * Starts a shell that runs commands when this JVM ends, or as soon as the caller closes the
+     * shell's standard input.
      *
-     * @param argument what the commands know as {@code $1}
+     * @param argument passed to the commands as {@code $1}
      */
     public static Process atTheEnd(String commands, String argument) {
         // The shell blocks in 'read' until this JVM exits and so closes the shell's input. The trap

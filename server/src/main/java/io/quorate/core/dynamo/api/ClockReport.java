@@ -8,8 +8,9 @@ import io.quorate.core.causal.DotSet;
  * @param condition the sender's state. A leaving replica with incomplete data reports JOINING
  * @param seen the sender's version vector
  * @param unlisted the writes in {@code seen} that the sender can transfer only by a full sync
- * @param isSettled whether {@code seen} has every write that the sender stores, and it has no hints
- * @param reportedByReceiver the writes that the receiver once reported, so it can detect their loss
+ * @param isSettled whether the sender stores no hints, and no write that {@code seen} lacks
+ * @param reportedByReceiver the writes that the receiver once reported having, so that the receiver
+ *     can detect that it has lost some
  */
 public record ClockReport(
         ReplicaCondition condition,
@@ -19,7 +20,10 @@ public record ClockReport(
         boolean isSettled,
         DotSet reportedByReceiver) {
 
-    /** Whether the sender serves, stores no hints, and has reported every write that it stores. */
+    /**
+     * Whether the sender is a serving replica, holds no hinted writes for others, and has included
+     * every write that it stores in this report.
+     */
     public boolean isSteady() {
         return condition == ReplicaCondition.SERVING && isSettled;
     }

@@ -18,7 +18,10 @@ public sealed interface ClusterUpdate {
     /** The cluster's voters. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}
 
-    /** The cluster's feature version. Not sent for the oldest version with quorum keyspaces. */
+    /**
+     * The cluster's feature version has changed. Until it gets this update, a replica assumes the
+     * first version that supported quorum keyspaces.
+     */
     record VersionChanged(int clusterVersion) implements ClusterUpdate {}
 
     /**

@@ -12,7 +12,12 @@ import io.quorate.core.causal.Row;
  */
 public record Hint(Id id, Bytes key, Row row, long storedMillis) {
 
-    /** Identifies a hint by the slot of the replica that it is for, and the missed write's id. */
+    /**
+     * Identifies a hint.
+     *
+     * @param seat the position in the replica set of the replica that missed the write
+     * @param dot the id of that write
+     */
     public record Id(int seat, Dot dot) {
 
         public Id {

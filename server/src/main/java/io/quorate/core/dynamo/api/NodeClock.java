@@ -12,9 +12,10 @@ import java.util.List;
  *
  * @param seen the writes whose effect is in the replica's rows
  * @param listed the seen writes that are still in the change list, the index from ids to keys
- * @param closed the latest ids that were marked as seen only because no replica has such a write
+ * @param closed the most recent unused ids: no replica has a write with such an id, so they were
+ *     added to {@code seen} to fill its gaps
  * @param pruned the seen writes whose tombstones and change list entries may be dropped
- * @param strays includes the id of every stored value that is not in {@code seen}
+ * @param strays the ids of stored values that {@code seen} lacks, and possibly other ids
  */
 public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned, DotSet strays) {
 
@@ -22,8 +23,8 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
             new NodeClock(DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE);
 
     /**
-     * The most ranges of unused write ids that are remembered. Each start of a replica adds one,
-     * and every WAL entry contains them all.
+     * The most ranges of never-used write ids that are remembered. Each restart of a replica skips
+     * some ids and so adds a range. Every WAL entry contains all the ranges.
      */
     private static final int CLOSED_RUNS_MAX = 64;
 
@@ -31,7 +32,10 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         strays = strays.runsNotCoveredBy(seen);
     }
 
-    /** The dots that another replica can only get by a full sync over all rows. */
+    /**
+     * The ids of seen writes that are not in the change list. Another replica can get those writes
+     * only by a full sync over all rows.
+     */
     public DotSet unlisted() {
         return seen.without(listed).without(closed);
     }
@@ -61,15 +65,20 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return new NodeClock(seen, listed, closed, pruned, dots);
     }
 
-    /** An empty version vector. The old ids move to {@code strays}, as their rows may remain. */
+    /**
+     * Returns an empty version vector. It remembers the write ids seen so far in {@code strays},
+     * because rows with those ids may still be stored.
+     */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
     }
 
     /**
      * The ids of writes that were lost with a disk: they were issued, but no replica has them. An
-     * id is known to have been issued if the same replica process issued a later one, or if it ends
-     * a range in {@code floor}, the ids that a session depends on.
+     * id counts as issued if the same replica process issued a later one, or if it is the last id
+     * of a range in {@code floor}.
+     *
+     * @param floor the write ids that a session depends on
      */
     public DotSet lost(DotSet floor) {
         List<DotSet.Run> lost = new ArrayList<>();
@@ -87,7 +96,9 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return !floor.isEmpty() && floor.intersects(lost(floor));
     }
 
-    /** Whether this version vector has few enough ranges for the decoder's limit. */
+    /**
+     * Whether this version vector has few enough ranges of write ids for the decoder to accept it.
+     */
     public boolean fits() {
         int runs = seen.runCount() + listed.runCount() + pruned.runCount() + strays.runCount();
         return runs + closed.runCount() <= RowCodec.RUNS_MAX;

@@ -14,8 +14,9 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
     private static final int DOT_BYTES = 2 * Long.BYTES;
 
     /**
-     * The refusal to send if this member is not running the keyspace. Only writes are refused:
-     * other requests can be retried, but an unanswered write has an unknown outcome.
+     * The response to this message if this member is not running the keyspace: a refusal for a
+     * write, otherwise none. An unanswered write would have an unknown outcome, whereas other
+     * requests can simply be retried.
      */
     public Optional<RingEnvelope> refusal() {
         if (!(message instanceof RingMessage.Coordinate write)) return Optional.empty();

@@ -11,7 +11,7 @@ import io.quorate.core.BudgetShare;
  */
 public record RingMemory(BudgetShare unsynced, BudgetShare requests, BudgetShare inbox) {
 
-    /** New shares of the same budgets, for another ring on the same node. */
+    /** Creates the memory shares for another quorum keyspace, from the same node-wide budgets. */
     public RingMemory another() {
         return new RingMemory(unsynced.newShare(), requests.newShare(), inbox.newShare());
     }

@@ -21,7 +21,8 @@ public sealed interface RingMessage {
 
     /**
      * A message that is dropped unless sender and receiver have fsynced the same version of the
-     * replica set. This ensures that their writes under earlier versions are on disk too.
+     * replica set. A replica that has fsynced a version also has all its writes from earlier
+     * versions on disk.
      */
     sealed interface SameVersion extends RingMessage {}
 
@@ -108,10 +109,13 @@ public sealed interface RingMessage {
     /** Requests rows for a read whose session must see the writes in {@code requiredDots}. */
     record Fetch(long id, ScanRange span, DotSet requiredDots) implements Fenced {}
 
-    /** The response to a fetch: the rows, and the writes that are known to be lost. */
+    /**
+     * The response to a fetch. {@code lost} lists the writes that vanished with a disk, so that no
+     * replica has them.
+     */
     record Fetched(long id, RowPage page, DotSet lost) implements RingMessage {}
 
-    /** Rejects a fetch, because the sender does not serve reads. */
+    /** The refusal of a {@code Fetch}: the replica that was asked does not serve reads. */
     record Declined(long id) implements RingMessage {}
 
     record Compare(ClockReport report) implements SameVersion {}
@@ -136,7 +140,7 @@ public sealed interface RingMessage {
 
     record HintKept(long id) implements RingMessage {}
 
-    /** The sender has hints for the receiver. */
+    /** Tells the receiver that the sender holds hints for it: writes that it missed. */
     record HintsWait() implements RingMessage {}
 
     /** Asks for more hints, and acknowledges those that are fsynced and may be dropped. */

@@ -10,10 +10,13 @@ import java.util.OptionalInt;
 public record RingMetadata(
         Ring ring, DataState dataState, NodeClock clock, RowTotals totals, RepairBacklog backlog) {
 
-    /** How far the rows can be trusted. */
+    /** Whether this replica's rows are complete, incomplete or corrupt. */
     public sealed interface DataState {
 
-        /** The rows have every write that the replica in this slot must have. */
+        /**
+         * The replica has joined the replica set at position {@code seat}, and has every write that
+         * it must have.
+         */
         record Joined(int seat) implements DataState {}
 
         /** The rows are intact, but may lack acknowledged writes. */
@@ -62,8 +65,9 @@ public record RingMetadata(
     }
 
     /**
-     * The metadata under a newer ring version. The first replicas after a restore all start with
-     * the backup's rows, so they serve at once. Any later replica may have missed writes.
+     * A copy of this metadata with a newer version of the ring. If this node is one of the first
+     * replicas after a restore, it may serve at once, because they all start with the backup's
+     * rows. A replica that is added later may have missed writes, and must catch up first.
      */
     public RingMetadata withNewRing(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

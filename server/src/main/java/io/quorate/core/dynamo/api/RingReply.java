@@ -21,9 +21,9 @@ public sealed interface RingReply {
      *
      * @param context the causal context with which a later write replaces this one
      * @param superseded how many values the write replaced at its coordinator
-     * @param siblings how many values the key then had there
+     * @param siblings how many values the key had at the coordinator after the write
      * @param replicas the replicas that have fsynced the write, the coordinator first
-     * @param hints the other members that have fsynced a hint of it
+     * @param hints the other members that have fsynced the write as a hint (hinted handoff)
      */
     record Receipt(
             Dot dot,
@@ -43,8 +43,8 @@ public sealed interface RingReply {
     /**
      * The outcome is indeterminate: the write may be visible now, later or never.
      *
-     * @param receipt present if a replica has fsynced the write. A retry with its context replaces
-     *     that write
+     * @param receipt present if a replica has fsynced the write. A retry that passes the receipt's
+     *     causal context replaces that write
      */
     record Unknown(String why, Optional<Receipt> receipt) implements WriteReply {}
 
@@ -65,7 +65,10 @@ public sealed interface RingReply {
         OVERLOADED,
         NO_SPACE,
         SHUTTING_DOWN,
-        /** The keyspace holds another type, or the cluster's version is too low. */
+        /**
+         * The operation does not fit the keyspace's value type, such as counter or set, or it needs
+         * a higher cluster version.
+         */
         UNSUPPORTED,
         KEYSPACE_FULL,
         /** A set is at its limit. */

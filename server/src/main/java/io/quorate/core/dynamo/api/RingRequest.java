@@ -32,20 +32,20 @@ public sealed interface RingRequest {
     /** Whether a read waits for its read repair. */
     enum RepairMode {
         /**
-         * If R is a majority, responds only once every later read of R replicas must see the
-         * result.
+         * If R is a majority, the read responds only once enough replicas have its result that
+         * every later read of R replicas will see it.
          */
         CONFIRMED,
         /** Responds as soon as R replicas have answered, and repairs in the background. */
         BACKGROUND,
         /**
          * Like BACKGROUND, but the session records only the writes that the R answering replicas
-         * have. So its later reads never wait for a write that only a dead replica has.
+         * have. So the session's later reads never wait for a write that only a dead replica has.
          */
         BACKGROUND_FOR_BACKUP
     }
 
-    /** What counts toward W. */
+    /** Which acknowledgements count toward the write quorum W. */
     enum QuorumMode {
         REPLICAS,
         /** Hints count toward W too: a sloppy quorum (Dynamo, section 4.6). */

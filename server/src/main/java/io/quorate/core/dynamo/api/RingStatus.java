@@ -60,9 +60,10 @@ public record RingStatus(
     /**
      * What this member knows of one peer.
      *
-     * @param condition as the peer last reported it; empty if it has not reported
-     * @param lacks how many writes in the change list the peer has not reported
-     * @param isAhead whether it has reported writes that this member has yet to fetch
+     * @param condition the state that the peer last reported; empty if it has not reported
+     * @param lacks how many writes in this member's anti-entropy index the peer has not reported
+     *     having
+     * @param isAhead whether the peer has reported writes that this member has yet to fetch
      */
     public record Peer(
             NodeId node, Optional<ReplicaCondition> condition, long lacks, boolean isAhead) {}

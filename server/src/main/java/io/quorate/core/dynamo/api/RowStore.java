@@ -52,7 +52,7 @@ public interface RowStore {
     /** The first page of keys, from this one on, whose rows have tombstones. */
     List<Bytes> tombstones(Bytes from);
 
-    /** The first entries of the index of times to live, from this one on. */
+    /** One page of the index of keys by expiry time, starting at {@code from}. */
     List<Expiry> expiries(Expiry from);
 
     /** Empties the row cache, so that {@link #row} shows what the disk has. */

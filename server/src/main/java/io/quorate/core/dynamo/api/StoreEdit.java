@@ -17,7 +17,10 @@ public sealed interface StoreEdit {
     /** Removes a row that cannot be read. */
     record DropRow(Bytes key) implements StoreEdit {}
 
-    /** Removes all rows, with their entries in the change list and the expiry index. Hints stay. */
+    /**
+     * Removes all rows, with their entries in the list of changes and in the expiry index. The
+     * writes kept for hinted handoff stay.
+     */
     record DropAllRows() implements StoreEdit {}
 
     record SetExpiry(Expiry expiry) implements StoreEdit {}

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The messages of Multi-Paxos. A ballot travels as its round, because its proposer is the sender or
- * the receiver. {@code learned} is the slot up to which the sender knows all chosen values.
+ * The messages of Multi-Paxos. They carry only a ballot's round number, because the ballot's
+ * proposer is always the sender or the receiver. {@code learned} is the slot up to which the sender
+ * knows all chosen values.
  */
 public sealed interface PaxosMessage extends PeerMessage {
 
-    /** An upper estimate of a message's size beside its lists, in bytes. */
+    /** An upper bound on a message's size in bytes, not counting any lists that it carries. */
     int OVERHEAD_BYTES = 64;
 
     @Override
@@ -31,7 +32,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     /** A pre-vote: asks whether the receiver would promise a ballot. It changes no state. */
     record Poll(long attempt) implements PaxosMessage {}
 
-    /** The response to a {@link Poll}, with the round that a ballot has to exceed. */
+    /**
+     * The response to a {@link Poll} (a pre-vote). A new ballot must exceed the round {@code
+     * promised}.
+     */
     record PollReply(long attempt, boolean isWilling, long promised, long learned)
             implements PaxosMessage {}
 
@@ -45,10 +49,11 @@ public sealed interface PaxosMessage extends PeerMessage {
     record Prepare(long round, long from, long transferRound) implements PaxosMessage {}
 
     /**
-     * Phase 1b, or one chunk of it. It reports no votes for learned slots, which are chosen.
+     * Phase 1b, or one chunk of it. It omits the sender's votes for slots whose chosen value the
+     * sender already knows.
      *
-     * @param runs the sender's votes from the slot {@code from} on, ascending
-     * @param hasMore whether the sender has votes beyond the last run
+     * @param runs the sender's votes from the slot {@code from} on, as ascending ranges of slots
+     * @param hasMore whether the sender has votes beyond the last range
      */
     record Promise(long round, long from, long learned, List<VoteRun> runs, boolean hasMore)
             implements PaxosMessage {
@@ -69,7 +74,8 @@ public sealed interface PaxosMessage extends PeerMessage {
      *
      * @param values the values of consecutive slots
      * @param learned the leader's commit index; values accepted in this ballot up to it are chosen
-     * @param opening the slot of the leader's first no-op; 0 if phase 1 found a membership change
+     * @param opening the slot of the no-op that precedes this ballot's new commands; 0 if the
+     *     ballot only completes a membership change that phase 1 found
      * @param readRound the latest heartbeat round for linearizable reads in this ballot; 0 if none
      * @param durableOnAll every member has durably learned the slots up to this one
      */

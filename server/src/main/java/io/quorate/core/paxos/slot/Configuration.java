@@ -6,11 +6,11 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.vote.Quorums;
 
 /**
- * A membership and its quorums. It governs the slots after its own entry, up to and including the
- * next membership entry.
+ * A membership and its quorums. It governs the slots after its own log entry, up to and including
+ * the next membership entry.
  *
- * @param slot the slot of its entry, or a later one if the node knows it only from the state
- *     machine
+ * @param slot the slot of this membership's entry. It may be a later slot if the node got the
+ *     membership from the state machine instead of the log
  */
 public record Configuration(long slot, Members members, Quorums quorums) {
 
@@ -28,8 +28,8 @@ public record Configuration(long slot, Members members, Quorums quorums) {
     }
 
     /**
-     * Whether a node may lead. Right after the voters have switched, a former voter still may,
-     * because it can be the only node that knows of the switch.
+     * Whether a node may lead. Voters may. Right after a membership change replaces the voters, a
+     * former voter may too, because it can be the only node that knows of the change.
      */
     public boolean allowsLeader(NodeId node) {
         return quorums.isVoter(node) || (quorums.isLearner(node) && isSwitched());

@@ -38,15 +38,18 @@ public final class SlotWindow {
         return slots.isEmpty() ? 0 : slots.lastKey();
     }
 
-    /** Counts the values and the gaps above a slot. All values must lie above that slot. */
+    /**
+     * Counts the filled slots, and the empty slots between {@code slot} and the last filled one.
+     * All filled slots must lie above {@code slot}.
+     */
     public OpenSlots above(long slot) {
         return new OpenSlots(slots.size(), Math.max(0, last() - slot) - slots.size());
     }
 
     /**
-     * The last entry of the log, if it continues after {@code before} with these values up to their
-     * first gap. A value from a lower round than an earlier slot's is skipped, because it would be
-     * applied as a no-op.
+     * The id of the log's last entry, if this window's values are appended after {@code before}, up
+     * to the first missing slot. A value from a lower round than an earlier slot's does not count,
+     * because it would be applied as a no-op.
      */
     public LogId lastAfter(LogId before) {
         LogId last = before;
@@ -88,7 +91,10 @@ public final class SlotWindow {
         return values;
     }
 
-    /** The first ranges of slots, from this one on, that were accepted in the same ballot. */
+    /**
+     * Groups the slots, starting at {@code from}, into runs of consecutive slots that were accepted
+     * in the same ballot. Returns the first {@code countMax} runs at most.
+     */
     public List<VoteRun> runs(long from, int countMax) {
         var runs = new ArrayList<VoteRun>();
         for (StoredValue stored : slots.tailMap(from).values()) {

@@ -2,7 +2,10 @@ package io.quorate.core.paxos.slot;
 
 import io.quorate.core.paxos.synod.Vote;
 
-/** Consecutive slots that were accepted in the same ballot, and first proposed in the same one. */
+/**
+ * Consecutive slots that share one vote: the ballot in which their values were accepted, and the
+ * ballot in which those values were first proposed.
+ */
 public record VoteRun(SlotRange slots, Vote vote) {
 
     /** The approximate size of a run on the wire. */

@@ -6,10 +6,11 @@ import io.quorate.core.engine.LogId;
 /**
  * The no-op that fills the gaps which a new leader finds in the log.
  *
- * <p>A gap can leave an old leader's later command chosen while its earlier one is lost. But a
- * command may depend on the one before it, such as a pipelined write or a timestamp. So every
- * replica applies a command as a no-op unless it directly follows a value of the same leader. That
- * also voids an old leader's commands above a later leader's first no-op.
+ * <p>Because of a gap, an old leader's later command can be chosen while its earlier one is lost.
+ * But a command may depend on the one before it, such as a pipelined write or a timestamp. So every
+ * replica applies a command as a no-op unless the entry just before it is from the same ballot.
+ * This rule also cancels an old leader's commands that come after a newer leader's first no-op in
+ * the log.
  */
 public final class NoOpFiller {
 

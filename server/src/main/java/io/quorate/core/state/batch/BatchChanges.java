@@ -64,7 +64,7 @@ public final class BatchChanges implements StateTable {
         return ++revision;
     }
 
-    /** Advances the revision by this many, without any change. */
+    /** Advances the revision by {@code revisions}, without changing any key. */
     public void skip(long revisions) {
         revision += revisions;
     }
@@ -88,12 +88,14 @@ public final class BatchChanges implements StateTable {
         return store.view();
     }
 
-    /** Changes a key; an empty value removes it. */
+    /** Sets a key's latest version, or removes the key if {@code row} is empty. */
     void set(Bytes key, Optional<VersionRow> row) {
         rows.set(key, row);
     }
 
-    /** Removes all keys of a span. No other entry may be in the batch. */
+    /**
+     * Removes all keys of a range. The log entry that does this must be alone in its write batch.
+     */
     public void deleteAll(StoreBatch batch, KeySpan span) {
         batch.deleteRange(ColumnFamily.LATEST, span.from(), span.to());
         cache.clear();

@@ -36,8 +36,8 @@ final class ChangedRows {
     }
 
     /**
-     * The changed row, which is empty if the row was removed; the outer optional is empty if the
-     * row did not change.
+     * How a row was changed: empty if it was not changed, an empty inner optional if it was
+     * removed, or else its new content.
      */
     Optional<Optional<VersionRow>> get(Bytes row) {
         return Optional.ofNullable(rows.get(row));

@@ -39,15 +39,17 @@ public final class EntryChanges {
         /** Called when a key is put or deleted. */
         void changed(Change change);
 
-        /** Called when a row that clients cannot see is removed, which takes no revision. */
+        /**
+         * Called when a row that no client can see any more is removed. This creates no revision.
+         */
         void dropped(Bytes row, VersionRow live);
     }
 
     /**
      * What one change does to a key. The rows are decoded once, when the change is created.
      *
-     * @param row the key's row in LATEST
-     * @param live the live version before the change, if there was one
+     * @param row the key's row key in LATEST, the table of current versions
+     * @param live the key's version before the change; empty if the key did not exist
      * @param left the new version; empty for a delete
      * @param head the metadata of the superseded version
      * @param lease the lease of the new version; 0 for none
@@ -95,12 +97,12 @@ public final class EntryChanges {
         liveRows.begin();
     }
 
-    /** The revision of the state with these changes. */
+    /** The store's revision once this entry's changes are applied. */
     public long revision() {
         return changes.isEmpty() ? batchChanges.revision() : batchChanges.revision() + 1;
     }
 
-    /** The live row of a key. */
+    /** A key's current version, including unwritten changes; empty if the key does not exist. */
     public Optional<VersionRow> live(Bytes row) {
         Optional<VersionRow> live = rows.get(row).orElseGet(() -> batchChanges.latest(row));
         cost.countRow(row.size() + live.map(VersionRow::size).orElse(0));
@@ -114,7 +116,7 @@ public final class EntryChanges {
         }
     }
 
-    /** Puts a value. The caller passes the live row that it supersedes. */
+    /** Puts a value under a row key. {@code live} is the key's current version, if it has one. */
     public void put(Bytes row, Optional<VersionRow> live, Bytes value, long lease) {
         ChangeId id = next();
         Optional<VersionRow.Head> head = live.map(VersionRow::readHead);
@@ -141,7 +143,7 @@ public final class EntryChanges {
         supersede(batch, deletion(row, id, live), live.deleted(), new LinkedHashSet<>());
     }
 
-    /** Removes a row that no client can see any more. */
+    /** Removes a row of a deleted keyspace, which no client can see any more. */
     public void drop(Bytes row, VersionRow live) {
         dropped.put(row, live);
     }
@@ -160,7 +162,7 @@ public final class EntryChanges {
         rows.set(change.row(), change.left());
     }
 
-    /** Adds the {@link #drop}ped rows to the batch. */
+    /** Adds to the batch the removal of each row that was passed to {@link #drop}. */
     public void commitDropped() {
         dropped.forEach(
                 (row, live) -> {
@@ -187,8 +189,8 @@ public final class EntryChanges {
 
     /**
      * Stores an overwritten or deleted version. Some versions also get a row in HISTORY, the sparse
-     * index of old versions. A key gets at most one such row per log entry, for its first indexed
-     * change, from which all earlier versions can be reached.
+     * index of old versions. If a log entry has several such versions of one key, only the first
+     * gets a row. All earlier versions can be reached from that row.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

@@ -39,7 +39,10 @@ final class LiveRows {
         this.cost = cost;
     }
 
-    /** Starts a new log entry, and forgets which ranges the last entry's scans found empty. */
+    /**
+     * Called before each log entry is applied. Forgets which key ranges the previous entry's scans
+     * found empty.
+     */
     void begin() {
         skippedInStore.clear();
         skippedInBatch.clear();
@@ -62,7 +65,8 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // A throwaway cache: the current entry may still write into a range that is empty now.
+        // Do not remember which ranges are empty in the current log entry's changes, because the
+        // entry may still write into them.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(
@@ -85,7 +89,9 @@ final class LiveRows {
         stored = Optional.empty();
     }
 
-    /** The layer (store, batch or entry) whose next row may sort first. Ties are impossible. */
+    /**
+     * The layer (store, batch or entry) with the smallest lower bound on its next key. No two tie.
+     */
     private static Optional<ScanLayer> first(List<ScanLayer> layers) {
         Optional<ScanLayer> first = Optional.empty();
         for (ScanLayer layer : layers) {

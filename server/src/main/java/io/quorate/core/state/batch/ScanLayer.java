@@ -14,11 +14,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Iterates over the rows of one layer of {@link LiveRows} that no later layer has changed.
+ * Iterates over one layer of {@link LiveRows}: the store, the batch's changes or the log entry's
+ * changes. It leaves out the rows that a later layer has changed.
  *
- * <p>A scan also reads rows that it never returns, and that the entry's {@code EntryBudget}
- * therefore does not count: those that a later layer hides, and one row of lookahead. So it records
- * those ranges, and later scans of the same entry skip them.
+ * <p>A scan still reads those rows, and one row of lookahead, but the entry's {@code EntryBudget}
+ * counts only returned rows. So the scan records the ranges in which it found nothing to return,
+ * and later scans of the same entry skip them.
  */
 final class ScanLayer {
 
@@ -30,12 +31,15 @@ final class ScanLayer {
     private Optional<Iterator<Map.Entry<Bytes, VersionRow>>> rows = Optional.empty();
     private Optional<Map.Entry<Bytes, VersionRow>> lookahead = Optional.empty();
 
-    /** Where the search for the next row begins, or began. */
+    /**
+     * The key at which the search for the next row starts, or started if that row is already found.
+     */
     private Bytes from;
 
     /**
-     * @param source opens the layer's rows in a span
-     * @param skipped where earlier scans of this entry found nothing to return
+     * @param source opens an iterator over the layer's rows in a key range
+     * @param skipped the key ranges in which earlier scans for the same log entry found nothing to
+     *     return
      */
     ScanLayer(
             Span range,
@@ -55,12 +59,15 @@ final class ScanLayer {
         return spans.isEmpty();
     }
 
-    /** A lower bound on the keys of this layer's remaining rows. */
+    /** A lower bound on the keys of the rows that this scan has not returned yet. */
     Bytes lowest() {
         return lookahead.isPresent() ? lookahead.get().getKey() : from;
     }
 
-    /** Returns the row that the last call found, if any. Otherwise searches, and returns empty. */
+    /**
+     * Advances the scan by one step. If the previous step found a row, returns that row. Otherwise
+     * searches for the next row, keeps it for the next step, and returns empty.
+     */
     Optional<Map.Entry<Bytes, VersionRow>> step() {
         var taken = lookahead;
         lookahead = Optional.empty();

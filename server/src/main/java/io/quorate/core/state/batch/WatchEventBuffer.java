@@ -40,7 +40,10 @@ public final class WatchEventBuffer {
         if (isEnabled) unbuffered = Optional.of(span);
     }
 
-    /** The range of the last batch's unbuffered changes, which watches read from the store. */
+    /**
+     * The key range of the last batch's changes, if they were too many to buffer. Watches then read
+     * those changes from the store.
+     */
     public Optional<KeySpan> unbuffered() {
         return unbuffered;
     }

@@ -1,6 +1,7 @@
 /**
- * The changes of keys that the store does not have yet, in two layers: those of the current entry,
- * and those of the earlier entries of its batch. It must not know commands, leases or keyspaces.
+ * Holds the changes to keys that are not written to the store yet, in two layers: those of the
+ * current log entry, and those of the earlier entries of its batch. This package must not depend on
+ * commands, leases or keyspaces.
  *
  * <p>Start reading at {@code EntryChanges}, then {@code BatchChanges}.
  */

@@ -21,7 +21,10 @@ import java.util.Optional;
  */
 public final class IncrementalDigest implements StateTable {
 
-    /** The most cached META rows: enough for the log time and the busy keyspaces. */
+    /**
+     * The cache limit. It fits the metadata rows that change often: the replicated clock's, and
+     * those of busy keyspaces.
+     */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();
@@ -86,7 +89,7 @@ public final class IncrementalDigest implements StateTable {
         if (after.isPresent()) pending = pending.plus(of(key, after.get()));
     }
 
-    /** What a row of META adds to the digest. */
+    /** What a row of the metadata column family (META) adds to the digest. */
     public Digest of(Bytes key, Bytes value) {
         return hash.of(ColumnFamily.META, key, value, Bytes.EMPTY);
     }
@@ -96,7 +99,7 @@ public final class IncrementalDigest implements StateTable {
         set(batch, key, Optional.of(value));
     }
 
-    /** Removes a row of META, and updates the digest. */
+    /** Removes a metadata row, and updates the digest. */
     public void delete(StoreBatch batch, Bytes key) {
         set(batch, key, Optional.empty());
     }

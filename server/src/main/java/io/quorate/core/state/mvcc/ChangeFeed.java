@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Reads past changes for watches, in the order in which they were made. A row of CHANGES (the table
- * of changes by revision) has the key and the version that the change superseded. {@link
+ * of changes by revision) holds the changed key and its previous version. {@link
  * VersionChain#madeBy} finds the new version.
  */
 final class ChangeFeed {
@@ -78,7 +78,9 @@ final class ChangeFeed {
         return shares.stream().map(share -> share.page(end)).toList();
     }
 
-    /** Scans changes for all readers, and returns the first one that was not examined. */
+    /**
+     * Scans the change log once for all readers. Returns the id of the first change not scanned.
+     */
     private ChangeId scan(ChangeId end, int rowsMax) {
         ChangeId from =
                 shares.stream()
@@ -128,8 +130,8 @@ final class ChangeFeed {
 
     private void add(Share share, KeyEvent event) {
         share.bytes += event.bytes();
-        // One change may match so many watches that the total size limit is reached midway. The
-        // remaining watches get it in their next page.
+        // One change may match so many watches that the limit on the total size is reached before
+        // all of them have it. The remaining watches get the change in their next page.
         if (isPageFull() || (share.bytes > bytesMax && !share.events.isEmpty())) {
             share.cut = Optional.of(event.change());
             open.remove(share.reader.filter().span(), share.number);

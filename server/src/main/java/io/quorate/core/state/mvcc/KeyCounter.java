@@ -71,7 +71,10 @@ record KeyCounter(
         return keys;
     }
 
-    /** Updates the cached subrange counts to the view's revision, and drops oversized ones. */
+    /**
+     * Updates the cached key counts of subranges to the view's revision. Drops the subranges that
+     * have grown too large.
+     */
     private NavigableMap<Bytes, Segment> updated(Segments known) {
         NavigableMap<Bytes, Segment> segments = new TreeMap<>(known.byStart());
         ObjIntConsumer<Bytes> grow =
@@ -87,7 +90,9 @@ record KeyCounter(
         return segments;
     }
 
-    /** Counts the keys of a range without reading values, and caches the counts as segments. */
+    /**
+     * Counts the keys of a range without reading values, and caches the counts of its subranges.
+     */
     private long scan(KeySpan gap, NavigableMap<Bytes, Segment> segments) {
         if (gap.from().equals(gap.to())) return 0;
         long keys = 0;

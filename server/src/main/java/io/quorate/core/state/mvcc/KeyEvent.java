@@ -12,7 +12,7 @@ import java.util.Optional;
  * A watch event: what one change did to a key.
  *
  * @param change identifies the change
- * @param row the key's row in LATEST
+ * @param row the key in its stored form, as in the column family LATEST
  * @param version the version that a put made; empty for a delete
  * @param previous the superseded version; empty if the key did not exist, or if the watch does not
  *     want it

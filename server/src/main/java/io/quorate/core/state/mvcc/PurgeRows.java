@@ -3,8 +3,8 @@ package io.quorate.core.state.mvcc;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * Compacted history rows that no request can reach, and that can be purged. They may have been
- * found in an older view.
+ * Rows of old revisions that can be deleted, because no request can read them after a compaction.
+ * They may have been found in an older snapshot of the store.
  */
 public sealed interface PurgeRows permits PurgePage, PurgeRange {
 

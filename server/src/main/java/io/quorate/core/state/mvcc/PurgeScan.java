@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the compacted history to purge: the rows below the floor (the compacted revision), a
+ * Finds the compacted history to purge: the rows below the compacted revision (the floor), a
  * bounded number at a time. No request can reach these rows, so each replica removes them at its
  * own pace.
  *
- * <p>It walks CHANGES (the table of changes by revision) and finds the rows of HISTORY (the index
- * by key) that lead to each change. It removes those first, page by page. Then it removes many
- * pages of CHANGES as one range. So the first row that is left in CHANGES records the progress,
- * even after a crash and in a snapshot, and it does no harm to remove a page twice. The changes of
- * the floor itself stay, because a watch may begin there. Reads at or above the floor follow chains
- * of versions ({@link VersionChain}) that never lead below it.
+ * <p>The scan walks CHANGES, the table of changes by revision. For each change it finds the rows
+ * that point to it in HISTORY, the index by key. The HISTORY rows are removed first, page by page.
+ * Then many pages of CHANGES are removed as one range. So the first row left in CHANGES shows how
+ * far the purge has come, even after a crash or in a snapshot. Removing a page twice does no harm.
+ *
+ * <p>The changes at the floor itself stay, because a watch may begin at that revision. Reads at or
+ * above the floor follow chains of versions ({@link VersionChain}) that never lead below it.
  */
 public final class PurgeScan {
 

@@ -36,7 +36,7 @@ public final class RangeCursor implements AutoCloseable {
     private final Keys keys;
     private final Selection selection;
 
-    /** The keys that are left, if the selection needs a sort. */
+    /** The sorted keys that have not been returned yet; absent if the read needs no sorting. */
     private final Optional<Queue<KeyVersion>> sorted;
 
     private boolean isTooLargeToSort;

@@ -40,7 +40,8 @@ public final class VersionChain {
      * The version that a key had at a revision; empty if the key did not exist then.
      *
      * @param latest the key's current version, if it has one
-     * @param indexed finds the key's first indexed change after the revision, where the walk begins
+     * @param indexed finds the key's first change after the revision in the sparse history index;
+     *     the search goes back from that change through older versions
      */
     static Optional<Version> versionAt(
             StoreView view,
@@ -64,10 +65,10 @@ public final class VersionChain {
     }
 
     /**
-     * The version that a change made.
+     * The version of a key that a put created.
      *
-     * @param row the changed key's row in LATEST
-     * @param change a put
+     * @param row the key's row key in LATEST, the table of current versions
+     * @param change the id of the put
      */
     static Version madeBy(StoreView view, Bytes row, ChangeId change) {
         Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);
@@ -117,7 +118,10 @@ public final class VersionChain {
         return Optional.empty();
     }
 
-    /** The first change of a key after a revision, among those in the sparse version index. */
+    /**
+     * The first change of a key after a revision that has a row in the history index. The index has
+     * rows for only some changes.
+     */
     static Optional<ChangeId> nextIndexedChange(StoreView view, Bytes row, long revision) {
         Bytes from = RowLayout.historyKeyOf(row, revision + 1);
         Bytes to = RowLayout.historyKeyOf(row, Long.MAX_VALUE);

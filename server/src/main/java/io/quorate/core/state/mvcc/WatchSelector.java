@@ -18,7 +18,7 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
         LEFT_OUT
     }
 
-    /** All changes of the keys, without previous versions. */
+    /** Selects all changes in a key range. The events omit the keys' previous versions. */
     public static WatchSelector allOf(KeySpan span) {
         return new WatchSelector(span, Kinds.ALL, Previous.LEFT_OUT);
     }

@@ -36,7 +36,10 @@ public final class BatchCost {
         bytes += removed * TOMBSTONE_BYTES;
     }
 
-    /** How many tombstones can be skipped for the cost of reading one row of this size. */
+    /**
+     * The cost of reading a row of this size, as the number of skipped tombstones that cost the
+     * same.
+     */
     public static long asTombstones(int size) {
         return ((long) ROW_BYTES + size) / TOMBSTONE_BYTES;
     }

@@ -9,7 +9,7 @@ package io.quorate.core.state.row;
  */
 public record ChangeId(long revision, int ordinal) implements Comparable<ChangeId> {
 
-    /** The first change of a revision, if it has one. */
+    /** The id of a revision's first change. No change with this id needs to exist. */
     public static ChangeId first(long revision) {
         return new ChangeId(revision, 0);
     }

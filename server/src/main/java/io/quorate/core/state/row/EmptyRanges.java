@@ -18,13 +18,13 @@ import java.util.TreeMap;
  */
 public final class EmptyRanges {
 
-    /** The fewest tombstones that make a range worth remembering. */
+    /** The fewest tombstones that a range must hold to be cached as empty. */
     static final int REMOVED_MIN = StoreCursor.SKIPS_PER_SEEK;
 
     /** How many ranges are remembered: those with the most removed rows. */
     private static final int RANGES_MAX = 256;
 
-    /** An empty range's exclusive end, and about how many tombstones it spares a scan. */
+    /** A range without live rows: its exclusive end, and about how many tombstones it contains. */
     private record EmptyRange(Bytes end, long removed) {}
 
     /** A range of row keys. The end is exclusive. */

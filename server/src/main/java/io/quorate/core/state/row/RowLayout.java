@@ -69,12 +69,12 @@ import java.util.TreeMap;
 public final class RowLayout {
 
     /**
-     * The newest store format, that of {@link ClusterVersion} 9. A store with a higher one was
-     * written by a newer release.
+     * The newest on-disk format of the store, used at {@link ClusterVersion} 9. A store with a
+     * higher format number was written by a newer release.
      */
     public static final int FORMAT = 11;
 
-    /** The store format until the cluster version is raised. Older releases can open it. */
+    /** The store format that is used while the cluster version is 1. Older releases can open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;
 
     /** The row of {@link ColumnFamily#META} that holds the format, as one number. */
@@ -85,7 +85,10 @@ public final class RowLayout {
     /** The key of the metadata row with the group's members, as the last entry set them. */
     public static final Bytes MEMBERS_KEY = Bytes.utf8("m");
 
-    /** The row of {@link ColumnFamily#META} with the epoch, as eight bytes. */
+    /**
+     * The key of the {@link ColumnFamily#META} row that holds the epoch in eight bytes. The epoch
+     * is a number that rises at each restore or disaster failover.
+     */
     public static final Bytes EPOCH_KEY = Bytes.utf8("e");
 
     private static final int KEYSPACE_OF_ONE_BYTE_MAX = 0xFE;
@@ -115,17 +118,23 @@ public final class RowLayout {
         return new RowWriter(Long.BYTES).fixedLong(number).done();
     }
 
-    /** The number in a row of META that holds {@link #eightBytes}; 0 if there is no such row. */
+    /**
+     * Reads a metadata row that holds a number encoded by {@link #eightBytes}; 0 if there is no
+     * such row.
+     */
     public static long number(Store store, Bytes key) {
         return store.meta(key).map(row -> BigEndian.getLong(row, 0)).orElse(0L);
     }
 
-    /** The lowest metadata key that starts with a letter; the next letter's is the upper bound. */
+    /**
+     * The one-byte key for a letter. Metadata keys that start with this letter lie between it and
+     * the key for the next letter.
+     */
     public static Bytes prefix(int letter) {
         return Bytes.wrap(new byte[] {(byte) letter});
     }
 
-    /** The epoch of a store; 0 if it was never raised. */
+    /** The store's epoch, a number that rises at each restore or disaster failover; initially 0. */
     public static long epoch(Store store) {
         return store.meta(EPOCH_KEY)
                 .map(row -> RowReader.decode(row, "the epoch row", RowReader::fixedLong))
@@ -200,7 +209,10 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** The key in the index of old versions: a current row's key, plus a revision. */
+    /**
+     * Builds the history index key of an old version: the row key of the current version, followed
+     * by the revision that overwrote or deleted the old one.
+     */
     public static Bytes historyKeyOf(Bytes latest, long supersedingRevision) {
         int size = latest.size();
         byte[] to = new byte[size + Long.BYTES];
@@ -209,7 +221,7 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** The row key of a key's current version, from a key in the index of old versions. */
+    /** Converts the history index key of an old version to the row key of the current version. */
     public static Bytes latestOf(Bytes history) {
         return history.slice(0, history.size() - Long.BYTES);
     }
@@ -234,12 +246,14 @@ public final class RowLayout {
                 BigEndian.getInt(key.array(), key.arrayOffset() + Long.BYTES));
     }
 
-    /** The row key of the changed key, from a value of the change log. */
+    /**
+     * Extracts the row key of the changed key from a row of the change log, given that row's value.
+     */
     public static Bytes changedKey(Bytes change) {
         return change.slice(0, keyEnd(change));
     }
 
-    /** The overwritten or deleted version in a value of the change log; empty if none. */
+    /** The version that a change overwrote or deleted, from its change log row; empty if none. */
     public static Bytes supersededVersion(Bytes change) {
         return change.slice(keyEnd(change), change.size());
     }
@@ -265,7 +279,10 @@ public final class RowLayout {
         return new ChangeId(supersedingRevision(history), ordinal);
     }
 
-    /** The first row key of a range, among current versions and in the index of old ones. */
+    /**
+     * The row key at which a range of keys begins. It is the same in the column family of current
+     * versions and in the index of old versions.
+     */
     public static Bytes begin(int keyspace, Bytes start) {
         return latest(keyspace, start);
     }

@@ -68,12 +68,18 @@ final class RowRingBuffer {
         this.bucketMask = slots.length / BUCKET - 1;
     }
 
-    /** Allocates a new owner id, which has no rows yet. */
+    /**
+     * Allocates the id under which one cache keeps its rows in this shared buffer. It has no rows
+     * yet.
+     */
     int newOwner() {
         return ++lastOwner;
     }
 
-    /** The cached row of a key. It shares a segment's array, so copy it before the next call. */
+    /**
+     * The cached row of a key. The result points into the cache's memory, so copy it before the
+     * next call to this cache.
+     */
     Optional<Bytes> get(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot < 0) return Optional.empty();

@@ -18,7 +18,9 @@ public record VersionRow(Bytes head, Bytes tail) {
 
     private static final int LEASE = 1;
 
-    /** A flag: the row stores its change's position in the revision, because that is not 0. */
+    /**
+     * A flag: the row stores the position of its change within the revision. Position 0 is omitted.
+     */
     private static final int ORDINAL = 2;
 
     /** A flag: the version was superseded by a delete. */
@@ -46,7 +48,7 @@ public record VersionRow(Bytes head, Bytes tail) {
                 head(change, before.createRevision(), before.version() + 1, lease), value);
     }
 
-    /** Wraps a stored row without splitting it into head and tail. */
+    /** Wraps a stored row without splitting it into metadata and value. */
     public static VersionRow whole(Bytes row) {
         return new VersionRow(row, Bytes.EMPTY);
     }

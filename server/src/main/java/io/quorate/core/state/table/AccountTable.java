@@ -24,10 +24,15 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /** What checking one grant adds to an apply batch's work, which is measured in bytes. */
+    /**
+     * The cost of checking one grant, in bytes. Costs add up to limit the size of an apply batch.
+     */
     private static final int GRANT_COST_BYTES = 2;
 
-    /** What indexing one grant adds to an apply batch's work, which is measured in bytes. */
+    /**
+     * The cost of indexing one permission, in bytes. It counts toward the work limit of an apply
+     * batch.
+     */
     private static final int INDEX_COST_BYTES = 64;
 
     private final KeyspaceTable keyspaces;
@@ -68,7 +73,10 @@ public final class AccountTable extends SingleRowTable<Accounts> {
         if (now().version() > 0) replace(now().withoutVersion());
     }
 
-    /** After a failover, skips the ids that lost users may have had, and invalidates all tokens. */
+    /**
+     * Called after a disaster failover, which may have lost recently created users. Skips ahead in
+     * the user ids so that theirs are not reused, and invalidates all tokens.
+     */
     public void beginEpoch() {
         if (now().version() > 0) replace(now().restored());
     }

@@ -42,8 +42,9 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     private static final int EXPIRED_OUTCOMES_MAX = 4_096;
 
     /**
-     * From cluster version 2 on, one log entry stops expiring clients once it has removed this many
-     * bytes of their cached outcomes. Each must be read from the store to update the state hash.
+     * The most bytes of cached outcomes that one log entry removes before it stops expiring
+     * clients, from cluster version 2 on. Each removed outcome must be read from the store to
+     * update the state hash.
      */
     private static final int EXPIRED_BYTES_MAX = 4 << 20;
 
@@ -82,7 +83,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
         due.remove(id, client.deadline());
     }
 
-    /** When the first client expires; empty if there is none. */
+    /** The earliest time at which a client's registration expires; empty if there are none. */
     public OptionalLong nextDeadline() {
         return due.next();
     }
@@ -151,8 +152,9 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     /**
-     * Answers a retried write from its cached outcome. The user must match too: a client registered
-     * while authentication was off is shared by all users, and a write's hash can be forged.
+     * Answers a retried write from its cached outcome. The retry must have the same hash and come
+     * from the same user. The hash alone is not enough: it can be forged, and a client id
+     * registered while authentication was off is shared by all users.
      */
     private static Optional<Outcome> cachedResponse(
             Command.Once once, CachedOutcome cachedOutcome, Owner owner) {
@@ -191,9 +193,9 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     /**
-     * Removes a client's cached outcomes below a sequence number. The loop stops at the client's
-     * last write, which {@link #deduplicate} keeps close to its oldest cached one. So a huge {@code
-     * below} costs no extra work.
+     * Removes a client's cached outcomes below a sequence number. A huge {@code below} costs no
+     * extra work: the loop stops at the client's last write, and {@link #deduplicate} limits how
+     * far that write can be ahead of the oldest cached outcome.
      *
      * @return an upper bound on the number of removed outcomes
      */

@@ -19,9 +19,9 @@ import java.util.TreeMap;
  * The compacted revision, or floor: the first revision that can be read. A compaction moves this
  * floor at once on all replicas, and each replica removes the older rows later ({@code PurgeScan}).
  *
- * <p>Marks tell how old a revision is. A mark says which revision was the newest at a time of the
- * log, so everything up to that revision is at least as old. Marks are rows of the state, so a new
- * leader continues with them.
+ * <p>For compaction by age, the table also keeps time marks. A mark pairs a time on the log's
+ * replicated clock with the newest revision at that time. All revisions up to that one are at least
+ * as old as the mark. Marks are replicated, so a new leader continues with them.
  */
 public final class CompactionTable implements StateTable {
 
@@ -56,7 +56,10 @@ public final class CompactionTable implements StateTable {
         return floor;
     }
 
-    /** Summarizes the recorded pairs of time and revision, given the current revision. */
+    /**
+     * Summarizes the recorded (time, revision) marks: the times of the oldest and the newest, and
+     * whether the given current revision still needs a mark.
+     */
     public RevisionTimeMarks marks(long revision) {
         boolean hasUnmarkedRevision = revision > markedRevision(marks, floor);
         var oldest = marks.isEmpty() ? OptionalLong.empty() : OptionalLong.of(marks.firstKey());

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The last corruption check: the members' reports on their digests, and the verdict on them. They
- * are rows of META, which snapshots contain and the digest does not cover.
+ * The last corruption check: the state digests that the members reported, and the verdict on them.
+ * Both are stored in the META column family, which is in snapshots but not in the digest.
  */
 public final class CorruptionCheckTable implements StateTable {
 
@@ -114,7 +114,10 @@ public final class CorruptionCheckTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** Removes the reports after a restore, because their members are not in the new cluster. */
+    /**
+     * Deletes the members' state hash reports after a restore, because the new cluster has other
+     * members.
+     */
     public static void clear(StoreBatch batch) {
         for (Bytes key : List.of(CHOSEN_KEY, COMPARED_AT_KEY, REPORTS_KEY, DIVERGED_AT_KEY))
             batch.delete(ColumnFamily.META, key);

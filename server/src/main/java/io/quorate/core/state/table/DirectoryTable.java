@@ -12,9 +12,10 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The {@link Directory}: group 1's list of the other groups and rings. It has a row in META once a
- * member has a zone, or a keyspace lives outside group 1. Such a keyspace is in the {@link
- * KeyspaceTable} too, without keys, so that names and numbers stay unique.
+ * Stores the {@link Directory}, in which the metadata group (group 1) lists all other groups and
+ * rings. Its row in META exists once a member has a zone, or a keyspace lives outside group 1. The
+ * {@link KeyspaceTable} also lists such a keyspace, without its data, so that keyspace names and
+ * numbers stay unique.
  */
 public final class DirectoryTable extends SingleRowTable<Directory> {
 
@@ -46,13 +47,18 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return outcome;
     }
 
-    /** Makes a change to the directory that needs no revision and has no result. */
+    /**
+     * Applies a change to the keyspace directory, without raising the revision or returning a
+     * result.
+     */
     public Outcome update(UnaryOperator<Directory> change) {
         set(change.apply(now()));
         return new Outcome.Nothing();
     }
 
-    /** Deletes a keyspace, and its location if it has one. */
+    /**
+     * Deletes a keyspace. If it has its own group or ring, also removes that from the directory.
+     */
     public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         set(now().without(command.keyspace()));
         return keyspaces.delete(command, nextRevision);

@@ -31,7 +31,7 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
     final IncrementalDigest digest;
     final UserCounts counts = new UserCounts();
 
-    /** The records after the last batch that the store has written. */
+    /** The records as of the last batch that the store has written. */
     final Map<Long, R> committed = new LinkedHashMap<>();
 
     /** The records that the current batch has changed; empty for a removed one. */
@@ -63,7 +63,7 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
         return Bytes.wrap(to);
     }
 
-    /** The id that follows the first letter of a row's key. */
+    /** The id in a row's key, which consists of the table's one-letter prefix and that id. */
     static long id(Bytes key) {
         return BigEndian.getLong(key, 1);
     }
@@ -79,8 +79,8 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
     }
 
     /**
-     * Sets or removes a record. Its deadline moves at once, so that the next entry sees the new
-     * one, whether or not that entry is in the same batch.
+     * Sets or removes a record. Its expiry deadline is updated at once, so that the next log entry
+     * sees the new deadline, whether or not both entries are applied in the same batch.
      */
     void change(long id, Optional<R> after) {
         moved(id, find(id), after);

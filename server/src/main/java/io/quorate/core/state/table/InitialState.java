@@ -18,10 +18,15 @@ public final class InitialState {
     /** The row with the number that the group adds to the ids of its leases and clients. */
     private static final Bytes ID_BASE_KEY = Bytes.utf8("gi");
 
-    /** The size of each group's own range of lease and client ids, which keeps ids distinct. */
+    /**
+     * How many lease and client ids each group has. Groups use separate ranges, so ids are unique.
+     */
     private static final long IDS_PER_GROUP = 1L << 38;
 
-    /** How many id ranges the groups share. Ids stay below 2^52, so they are exact in JSON. */
+    /**
+     * The number of ranges of lease and client ids; each group uses one. It keeps ids below 2^52,
+     * so that JSON numbers hold them exactly.
+     */
     private static final int RANGES = 16_000;
 
     private InitialState() {}
@@ -32,9 +37,9 @@ public final class InitialState {
     }
 
     /**
-     * Writes the initial rows, unless the store already has a state.
+     * Writes a new group's initial rows, unless the store already has a state.
      *
-     * @param epoch the epoch of group 1
+     * @param epoch group 1's count of restores and disaster failovers; the new group begins with it
      * @return false if the store cannot accept the write now
      */
     public static boolean writeIfAbsent(Store store, KeyspaceLocation location, long epoch) {
@@ -46,8 +51,8 @@ public final class InitialState {
         long range = 1L + location.group().value() % RANGES;
         digest.put(batch, ID_BASE_KEY, RowLayout.eightBytes(range * IDS_PER_GROUP));
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(epoch));
-        // Members create a group at different times, so all start at the same fixed cluster
-        // version. An entry in the group's log raises it later.
+        // Members create a group at different times, but must get identical states. So every new
+        // group starts at a fixed cluster version, and an entry in its log raises that later.
         var version = new ClusterVersionTable(store, digest);
         version.raise(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS));
         version.write(batch);

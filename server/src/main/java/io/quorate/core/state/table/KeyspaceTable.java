@@ -53,7 +53,10 @@ public final class KeyspaceTable implements StateTable {
     private final Map<String, Integer> names = new TreeMap<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
-    /** Whether a deleted keyspace's rows stay. True outside group 1: the whole group is dropped. */
+    /**
+     * Whether a deleted keyspace's rows are left in the store. True in every group but group 1,
+     * because such a group holds one keyspace and is dropped as a whole with it.
+     */
     private final boolean keepsDeleted;
 
     private int last = Keyspaces.DEFAULT;
@@ -88,7 +91,10 @@ public final class KeyspaceTable implements StateTable {
         return BigEndian.getInt(key.array(), key.arrayOffset() + 1);
     }
 
-    /** Counts a keyspace's keys and bytes by a scan, for a store that has no row for it. */
+    /**
+     * Counts a keyspace's keys and bytes by a scan. Used when the store has no metadata row with
+     * these totals.
+     */
     private static Usage countUsage(Store store, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
@@ -283,8 +289,8 @@ public final class KeyspaceTable implements StateTable {
     }
 
     /**
-     * The lowest number of a deleted keyspace that still has rows after the entries so far. It is
-     * the same on every replica, however the entries are split into batches.
+     * The lowest id among the deleted keyspaces that still have rows, including the effects of the
+     * current batch so far. It is the same on every replica, however the log entries are batched.
      */
     public OptionalInt nextDeleted() {
         if (keepsDeleted) return OptionalInt.empty();

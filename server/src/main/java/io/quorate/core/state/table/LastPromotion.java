@@ -8,12 +8,12 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.Varints;
 
 /**
- * How the last failover to a standby site affects older leases and clients. One record replaces a
- * rewrite of all their rows.
+ * How the last failover to a standby site affects the leases and clients from before it. Storing
+ * this one record avoids rewriting all their rows.
  *
  * @param idsSkipped how many ids of leases and clients all failovers have skipped
  * @param firstId clients with lower ids are refused: their acknowledged writes may be lost
- * @param time the log time at which every lease counts as renewed
+ * @param time the time on the replicated clock at which every lease counts as renewed
  */
 public record LastPromotion(long idsSkipped, long firstId, long time) {
 

@@ -12,33 +12,41 @@ import java.util.OptionalLong;
 final class LeaseExpiryQueue {
 
     /**
-     * Leases that clients were granted. They expire before key TTLs, because another client may be
-     * waiting for a lock that depends on one.
+     * The leases granted to clients. When due, they are expired ahead of keys with a TTL, because
+     * another client may be waiting for a lock that such a lease holds.
      */
     private final DeadlineQueue held = new DeadlineQueue();
 
     /** Leases that have ended, but still have keys to remove. */
     private final DeadlineQueue ending = new DeadlineQueue();
 
-    /** Leases of a single key with a time to live. */
+    /** The leases that implement a key's time to live. Each has exactly one key. */
     private final DeadlineQueue ttlKeys = new DeadlineQueue();
 
     private final List<DeadlineQueue> inOrder = List.of(held, ending, ttlKeys);
 
     private final long promotedNanos;
 
-    /** Creates empty queues, given the log time of the last site promotion, or 0. */
+    /**
+     * Creates empty queues.
+     *
+     * @param promotedNanos when a standby site was last promoted, by the log's replicated clock; 0
+     *     if never
+     */
     LeaseExpiryQueue(long promotedNanos) {
         this.promotedNanos = promotedNanos;
     }
 
-    /** When a lease expires. A site failover counts as a renewal, as it may lose real ones. */
+    /**
+     * When a lease expires. A site failover counts as a renewal of each live lease that a client
+     * holds, because the failover may have lost that client's latest keep-alives.
+     */
     long deadline(long id, LeaseRecord lease) {
         boolean isRenewed = promotedNanos > 0 && id < LeaseTable.TTL_LEASE_ID_MIN && lease.isLive();
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
     }
 
-    /** The queue in which a lease waits for its deadline. */
+    /** Selects a lease's deadline queue: for TTL keys, for live leases, or for ended leases. */
     DeadlineQueue of(long id, LeaseRecord lease) {
         if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
         return lease.isLive() ? held : ending;
@@ -58,7 +66,10 @@ final class LeaseExpiryQueue {
                 .map(DeadlineQueue.Due::id);
     }
 
-    /** The next due lease: clients' leases first, then partly removed ones, then key TTLs. */
+    /**
+     * The expired lease to handle next. Leases that clients hold come first, then those whose keys
+     * are partly removed, then those that implement a key's time to live.
+     */
     Optional<Long> mostUrgent(long now) {
         for (DeadlineQueue kind : inOrder) {
             Optional<DeadlineQueue.Due> first = kind.first(now);

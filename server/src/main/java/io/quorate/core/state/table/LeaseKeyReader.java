@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads the stored rows that attach keys to leases, for an entry that ends many leases. A single
- * cursor finds the keys of all leases that have only one key.
+ * Reads from the store which keys are attached to leases, for a log entry that ends many leases.
+ * All leases that have only one key are looked up with one shared cursor.
  */
 public final class LeaseKeyReader implements AutoCloseable {
 

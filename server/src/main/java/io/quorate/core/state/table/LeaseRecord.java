@@ -7,17 +7,20 @@ import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
 
 /**
- * A lease's time to live and deadline. When it ends, the attached keys are removed.
+ * A lease's time to live and deadline. When the lease ends, its keys are removed.
  *
- * @param ttlNanos the full time to live; 0 if the lease has ended but a key is locked, in which
- *     case removal is retried at the deadline
- * @param deadline the log time at which the lease ends; {@link #ENDED} if it has ended, but still
- *     has keys
- * @param user the owner's id; 0, which is not stored, if it has no owner
+ * @param ttlNanos the full time to live. It is 0 if the lease has ended but a transaction has
+ *     locked one of its keys; the removal is then retried at the deadline
+ * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
+ *     ended, but still has keys
+ * @param user the owner's id; 0 if there is no owner, and the stored row then omits it
  */
 record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringTable.Row {
 
-    /** The deadline of a lease that has ended, which is due at once and cannot be renewed. */
+    /**
+     * The deadline value that marks a lease as ended. Such a lease is due for removal at once, and
+     * cannot be renewed.
+     */
     static final long ENDED = 0;
 
     static LeaseRecord granted(long ttlNanos, long now, Owner owner) {
@@ -29,7 +32,10 @@ record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringT
         return new LeaseRecord(ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user);
     }
 
-    /** Adds a TTL to the time, saturating. The longest TTL would overflow after seven years. */
+    /**
+     * Adds a TTL to the time, capped at {@code Long.MAX_VALUE}. Without the cap, the longest TTL
+     * would overflow once the clock has run for seven years.
+     */
     private static long deadline(long now, long ttlNanos) {
         return now + Math.min(ttlNanos, Long.MAX_VALUE - now);
     }

@@ -23,7 +23,7 @@ public final class LeaseRows {
 
     private LeaseRows() {}
 
-    /** Where the rows of the keys that are attached to a lease begin. */
+    /** The first row key of the range of rows that lists a lease's attached keys. */
     public static Bytes attachedBegin(long lease) {
         return attached(lease, Bytes.EMPTY);
     }
@@ -33,7 +33,11 @@ public final class LeaseRows {
         return attachedBegin(lease + 1);
     }
 
-    /** The key of the row that attaches a key, given in its stored form, to a lease. */
+    /**
+     * The key of the row that attaches a user's key to a lease.
+     *
+     * @param latest the row key of the user key's current version
+     */
     public static Bytes attached(long lease, Bytes latest) {
         byte[] to = new byte[HEAD_BYTES + latest.size()];
         to[0] = ATTACHED;
@@ -59,7 +63,7 @@ public final class LeaseRows {
         return Optional.of(keys);
     }
 
-    /** Extracts the attached key, in its stored form, from the key of an attachment row. */
+    /** Extracts a key, in its stored form, from the row that attaches it to a lease. */
     static Bytes latest(Bytes attached) {
         return attached.slice(HEAD_BYTES, attached.size());
     }

@@ -33,9 +33,9 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private static final Optional<Bytes> ATTACHED = Optional.of(Bytes.EMPTY);
 
     /**
-     * The lowest id of a TTL lease: the private lease of one key that was put with a time to live.
-     * It ends with the key or with the key's next put. Its id contains the entry's index, so it is
-     * unique.
+     * The lowest id of a TTL lease, which belongs to a single key that was put with a time to live.
+     * Such a lease ends when its key is deleted or overwritten. Its id is unique, because it
+     * contains the log index of the put.
      */
     public static final long TTL_LEASE_ID_MIN = Limits.LEASE_ID_MAX + 1;
 
@@ -43,12 +43,15 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     /**
-     * The delay before retrying to remove an ended lease's keys, if one was locked. Changing it
-     * would make replicas diverge.
+     * How long to wait before trying again to delete an ended lease's keys, if a transaction had
+     * locked one of them. Changing this value would make replicas diverge.
      */
     private static final long LOCKED_RETRY_NANOS = 250_000_000;
 
-    /** How many ids each log entry has for the leases of its TTL puts; more than it can need. */
+    /**
+     * How many lease ids are reserved for each log entry. Each put with a TTL takes one. No entry
+     * has this many puts.
+     */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
     private final LeaseExpiryQueue deadlines;
@@ -99,7 +102,10 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return deadlines.next();
     }
 
-    /** The leases that have not ended, ascending. Not to be called during a batch. */
+    /**
+     * The ids of the live leases that this owner may see, ascending. Do not call it while a batch
+     * of entries is being applied.
+     */
     public List<Long> all(Owner owner) {
         return committed.keySet().stream().filter(id -> isLive(id, owner)).sorted().toList();
     }
@@ -135,8 +141,8 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     }
 
     /**
-     * Chooses the id of a new lease: the entry's index, or another free one if a client has already
-     * chosen that index.
+     * Chooses the id of a new lease: the index of its log entry. If a client has already picked
+     * that number as a lease id, chooses another free id.
      */
     private long chooseId(long index, ApplyRules rules) {
         long id = index;
@@ -196,7 +202,10 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         change(id, find(id).map(lease -> lease.endedUntil(now + LOCKED_RETRY_NANOS)));
     }
 
-    /** Removes a lease that has ended and has no keys left, or a TTL lease whose key is gone. */
+    /**
+     * Removes a lease that has ended and has no keys left. Also removes the lease that implements
+     * one key's TTL, once that key is gone.
+     */
     public void remove(long id) {
         if (find(id).isPresent()) change(id, Optional.empty());
     }

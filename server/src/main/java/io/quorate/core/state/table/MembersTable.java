@@ -24,12 +24,14 @@ public final class MembersTable implements StateTable {
         this.digest = digest;
     }
 
-    /** The members after the last batch, read from the store. */
+    /** The members as of the last batch of log entries that was written to the store. */
     public Optional<Members> committed() {
         return store.meta(RowLayout.MEMBERS_KEY).map(MembersCodec::decode);
     }
 
-    /** The members after the last entry, whichever batch it is in. */
+    /**
+     * The members after the last applied entry, even if its batch is not yet written to the store.
+     */
     public Members now() {
         return pending.map(MembersCodec::decode).or(this::committed).orElse(Members.NONE);
     }

@@ -33,7 +33,7 @@ record RegisteredClient(
                 order, ttlNanos, Math.max(deadline, now + ttlNanos), last, lowest, user);
     }
 
-    /** The client after one more change. */
+    /** A copy of this registration, updated with the sequence numbers of one more write. */
     RegisteredClient afterWrite(long sequence, long lowestUnanswered) {
         long newLast = Math.max(last, sequence);
         long newLowest = Math.max(lowest, lowestUnanswered);

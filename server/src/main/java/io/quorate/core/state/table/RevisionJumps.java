@@ -18,12 +18,14 @@ import java.util.TreeMap;
 public final class RevisionJumps {
 
     /**
-     * The row of {@link ColumnFamily#META} with the jumps. It is part of the history, which the
-     * digest does not cover.
+     * The key of the row in {@link ColumnFamily#META} that lists the skipped revision ranges. The
+     * row counts as history, so the state's digest does not cover it.
      */
     public static final Bytes KEY = Bytes.utf8("pj");
 
-    /** Maps the last revision before each jump to the first one after it. */
+    /**
+     * For each range of skipped revisions, maps the revision before it to the revision after it.
+     */
     private final NavigableMap<Long, Long> jumps;
 
     private RevisionJumps(NavigableMap<Long, Long> jumps) {
@@ -36,8 +38,8 @@ public final class RevisionJumps {
     }
 
     /**
-     * Encodes the skipped revision ranges plus a new jump: {@code last} is the revision before it,
-     * and {@code first} the one after it.
+     * Encodes the ranges of skipped revisions, with one more range added. {@code last} is the
+     * revision just before the new range, and {@code first} the one just after it.
      */
     public Bytes encodeWith(long last, long first) {
         NavigableMap<Long, Long> all = new TreeMap<>(jumps);
@@ -45,22 +47,28 @@ public final class RevisionJumps {
         return RowLayout.longMap(all);
     }
 
-    /** The revision itself, or the first one after the jump if the history skipped it. */
+    /**
+     * The given revision, or if it lies in a range of skipped revisions, the first one after that
+     * range.
+     */
     public long readableFrom(long revision) {
         Map.Entry<Long, Long> jump = jumps.lowerEntry(revision);
         return jump == null ? revision : Math.max(revision, jump.getValue());
     }
 
     /**
-     * The revision at which a watch resumes if it has seen everything before {@code revision}. That
-     * is {@code revision} itself, unless it lies inside a skipped range, past that range's first
-     * revision. Then it is the first revision after the range.
+     * Where a watch resumes that has seen everything before {@code revision}. If both {@code
+     * revision} and the revision before it were skipped, that is the first revision after the
+     * skipped range. Otherwise it is {@code revision} itself.
      */
     public long watchableFrom(long revision) {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);
     }
 
-    /** The revision {@code count} steps before another, ignoring skipped ones; at least 0. */
+    /**
+     * Counts back {@code count} revisions from {@code revision}, but not below 0. Revision numbers
+     * that the history skipped, as at a restore, are not counted.
+     */
     public long before(long revision, long count) {
         long at = revision;
         long left = count;

@@ -13,9 +13,10 @@ public final class UserCounts {
     private int total;
 
     /**
-     * Whether a user may add rows. Any user may while the table stays within {@code limit}. Beyond
-     * that there are {@code reserve} more rows, for users who would then own no more rows than
-     * remain free. So no user takes more than half of what is left.
+     * Whether a user may add {@code more} rows to a table. Any user may while the table stays
+     * within {@code limit}. Beyond that, {@code reserve} extra rows are available, but only if the
+     * user would then own no more rows than remain free. So no user takes more than half of what is
+     * left.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

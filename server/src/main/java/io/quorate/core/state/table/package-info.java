@@ -1,7 +1,8 @@
 /**
- * The state beside the keys: leases, registered clients, keyspaces, the directory, members, log
- * time, the compacted revision and the cluster version. Each table is in memory and in rows of
- * META. The tables must not know the state machine that drives them.
+ * The replicated state other than the keys: leases, registered clients, keyspaces, the directory of
+ * groups, members, the log's clock, the compacted revision and the cluster version. Each table is
+ * kept both in memory and in the META column family. The tables must not depend on the state
+ * machine that drives them.
  *
  * <p>Start reading at {@code LeaseTable} for lease expiry, or {@code ClientTable} for exactly-once
  * writes.

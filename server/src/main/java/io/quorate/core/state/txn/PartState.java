@@ -13,11 +13,12 @@ import java.util.SortedMap;
 public sealed interface PartState {
 
     /**
-     * The group has voted yes, and holds the part's locks.
+     * The group has voted yes, and holds the locks for its part of the transaction.
      *
-     * @param writers see {@link Command.MultiTxn#writersBeside}
-     * @param reserved how much the part will add to each keyspace
-     * @param resultBytes the approximate size of its results
+     * @param writers the other groups in which the transaction writes; see {@link
+     *     Command.MultiTxn#writersBeside}
+     * @param reserved how much the part will add to each keyspace's usage
+     * @param resultBytes the approximate size of the part's results
      */
     record Prepared(
             TxnPart part,
@@ -35,7 +36,10 @@ public sealed interface PartState {
      */
     record Finished(long revision) implements PartState {
 
-        /** The revision recorded if recovery from a lost majority has lost the group's part. */
+        /**
+         * Recorded in place of a revision if a forced recovery from a lost majority has dropped the
+         * group's share of the transaction.
+         */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Stages changes to rows of META and to their in-memory copies, with undo. A change is visible in
- * memory at once, so the next entry of the batch sees it, and is undone if the store refuses the
+ * Stages changes to metadata rows and to their in-memory copies. A change is visible in memory at
+ * once, so that the next log entry of the batch sees it. It is undone if the store refuses the
  * batch.
  */
 final class StagedRows implements StateTable {
@@ -28,7 +28,10 @@ final class StagedRows implements StateTable {
     private final IncrementalDigest digest;
     private final BatchCost cost;
 
-    /** The hash of each row, so that a large row can be removed without reading it. */
+    /**
+     * The hash of each row. Deleting a row updates the state's digest with this hash, so a large
+     * row need not be read.
+     */
     private final Map<Bytes, Digest> digests = new LinkedHashMap<>();
 
     private final Map<Bytes, Optional<Bytes>> changed = new LinkedHashMap<>();
@@ -41,7 +44,7 @@ final class StagedRows implements StateTable {
         this.cost = cost;
     }
 
-    /** Reads the rows whose keys begin with a letter from the store, before the first batch. */
+    /** Reads the stored rows whose keys begin with {@code letter}. Call before the first batch. */
     void load(char letter, BiConsumer<Bytes, Bytes> each) {
         store.forEachMeta(
                 RowLayout.prefix(letter),
@@ -83,7 +86,7 @@ final class StagedRows implements StateTable {
         restoreOnUndo(map, key, map.put(key, value));
     }
 
-    /** Changes a map, and undoes the change if the store refuses the batch. */
+    /** Removes a key from a map, and restores it if the store refuses the batch. */
     <K, V> void remove(Map<K, V> map, K key) {
         restoreOnUndo(map, key, map.remove(key));
     }

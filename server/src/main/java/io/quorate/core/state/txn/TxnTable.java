@@ -44,7 +44,9 @@ public final class TxnTable {
      */
     private static final long NUMBERS_JUMP = 1L << 32;
 
-    /** The results of this group's share of a transaction, and the size of their row. */
+    /**
+     * The results of this group's part of a transaction, and the size of the row that stores them.
+     */
     public record Results(List<Outcome> outcomes, int bytes) {}
 
     private final StagedRows rows;
@@ -149,13 +151,18 @@ public final class TxnTable {
         return Optional.ofNullable(coordinated.get(id.number()));
     }
 
-    /** Whether a transaction that this group coordinates is closed or aborted. */
+    /**
+     * Whether a transaction that this group coordinates was aborted, or finished by every group.
+     */
     public boolean hasClosed(TxnId id) {
         return id.number() <= lastNumber
                 && coordinated(id).map(Transaction::isAborted).orElse(true);
     }
 
-    /** The transactions of this coordinator that a participant must still remember. */
+    /**
+     * The unfinished transactions that this group coordinates and that involve the participant.
+     * Aborted ones are left out, since the participant need not remember them.
+     */
     public OpenTxns openFor(GroupId participant) {
         var numbers = new TreeSet<Long>();
         for (Transaction txn : coordinated.values()) {
@@ -164,7 +171,10 @@ public final class TxnTable {
         return new OpenTxns(lastNumber, numbers);
     }
 
-    /** Begins to coordinate a transaction, which an exactly-once command may wrap. */
+    /**
+     * Starts coordinating a cross-group transaction. If the client sent it as an exactly-once
+     * command, {@code numbered} has the client's id and sequence number.
+     */
     public TxnId open(
             Command.MultiTxn txn,
             Caller caller,
@@ -190,10 +200,10 @@ public final class TxnTable {
     }
 
     /**
-     * Handles a failover to a standby site, which cuts each group's log at a different point.
-     * Undecided transactions are aborted, and committed ones continue. The {@link #checksums} are
-     * reset and ignore transactions still open, so that a partly applied one does not make later
-     * backups look inconsistent.
+     * Handles a failover to a standby site, where each group may have lost a different part of its
+     * log. Undecided transactions are aborted, and committed ones continue. The {@link #checksums},
+     * by which a backup detects partly applied transactions, are reset and ignore those still open.
+     * Otherwise the failover could make later backups look inconsistent.
      */
     public void beginEpoch() {
         for (Transaction txn : List.copyOf(coordinated.values())) {
@@ -232,7 +242,7 @@ public final class TxnTable {
         rows.put(coordinated, txn.id().number(), txn.with(decision));
     }
 
-    /** Removes a transaction that this group coordinates, and the group's own part. */
+    /** Removes a transaction that this group coordinates, with this group's participant state. */
     public void close(TxnId id) {
         rows.delete(TxnRows.key(TxnRows.TRANSACTION, id));
         rows.delete(TxnRows.decisionKey(id));
@@ -249,7 +259,10 @@ public final class TxnTable {
         return Optional.ofNullable(parts.get(id));
     }
 
-    /** Whether this group has learned from the coordinator that a transaction is closed. */
+    /**
+     * Whether this group has learned from the coordinator that a transaction is closed: aborted, or
+     * finished by every group.
+     */
     public boolean hasReleased(TxnId id) {
         return open.getOrDefault(id.coordinator(), OpenTxns.UNKNOWN).isClosed(id.number());
     }
@@ -260,9 +273,10 @@ public final class TxnTable {
     }
 
     /**
-     * Records that this group has applied its share of a transaction, and unlocks the keys.
+     * Records that this group has applied its part of a transaction, and unlocks the keys.
      *
-     * @param writers see {@link Command.MultiTxn#writersBeside}
+     * @param writers the other groups in which the transaction writes; see {@link
+     *     Command.MultiTxn#writersBeside}
      */
     public void finish(TxnId id, List<GroupId> writers, long revision, List<Outcome> results) {
         set(id, new PartState.Finished(revision), results);
@@ -275,8 +289,8 @@ public final class TxnTable {
     }
 
     /**
-     * Reads from the store the results of this group's finished share of a transaction. Not to be
-     * called during a batch.
+     * Reads from the store the results of the operations that this group ran for a finished
+     * cross-group transaction. Do not call this while a batch of entries is being applied.
      */
     public Results results(TxnId id) {
         Bytes row = rows.stored(TxnRows.key(TxnRows.PART, id)).orElseThrow();
@@ -315,7 +329,10 @@ public final class TxnTable {
         return torn;
     }
 
-    /** Records which transactions a coordinator has closed, and removes their parts here. */
+    /**
+     * Records which transactions a coordinator group is done with, and removes this group's parts
+     * of those transactions.
+     */
     public void release(GroupId coordinator, OpenTxns news) {
         OpenTxns known = open.getOrDefault(coordinator, OpenTxns.UNKNOWN).merge(news);
         rows.put(TxnRows.key(TxnRows.OPEN, coordinator), TxnRows.row(known::write));

@@ -116,7 +116,10 @@ public final class Authenticator {
         return bearer;
     }
 
-    /** Why the client has no auth token yet. Calls fail with this unless it is transient. */
+    /**
+     * Why the client has no auth token yet. Unless the cause is transient, calls that need a token
+     * fail with this error.
+     */
     public Failure whyNone() {
         Failure why = signIn.map(CallMachine::failureSoFar).orElseGet(failure::orElseThrow);
         String facts = why.message().isEmpty() ? "no answer in time" : why.message();
@@ -167,10 +170,10 @@ public final class Authenticator {
     }
 
     /**
-     * Handles a failed sign-in. The client continues anonymously if authentication is disabled or
-     * unsupported. A client that is already anonymous stays so after any other failure too, until a
-     * member rejects its calls. Its user may not exist yet, because users can be added only after
-     * authentication is enabled.
+     * Handles a failed sign-in. If authentication is disabled or unsupported, the client continues
+     * anonymously. After any other failure, a client that is already anonymous stays anonymous
+     * until a member rejects its calls. The reason is that users can be added only after
+     * authentication is enabled, so the client's user may not exist yet.
      */
     private void signInFailed(Failure why) {
         long nowNanos = System.nanoTime();

@@ -46,7 +46,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
                     0,
                     "a result of an unknown kind");
 
-    /** How long a probe waits for a direct connection to the leader. */
+    /** How long to wait before checking whether a new direct connection to the leader is ready. */
     private static final long PROBE_NANOS = 1_000_000_000L;
 
     private final ClientContext core;
@@ -256,10 +256,11 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
         }
 
         /**
-         * The credential with which to reopen this stream, if the credential or the epoch has
-         * changed. This call also triggers the renewal of an expiring token, which a client that
-         * uses only streams depends on. Empty before the stream's first batch, and while the
-         * connection is down, since the state machine handles reconnects.
+         * The credential with which to reopen this stream, if the credential has changed or a
+         * restore or failover has raised the cluster's epoch. This call also starts the renewal of
+         * an expiring token; a client that uses only streams depends on that. Empty before the
+         * stream's first batch. Also empty while the connection is down, since the state machine
+         * handles reconnects.
          */
         Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
             if (!isUsed || isEnding) return Optional.empty();

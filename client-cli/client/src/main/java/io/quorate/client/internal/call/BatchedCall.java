@@ -108,7 +108,7 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
         return this;
     }
 
-    /** Ends this call with all others on its stream. */
+    /** Closes this call's stream, which ends every call on it. */
     void closeStream() {
         pipe.close();
     }

@@ -94,12 +94,15 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return over.channel().newCall(method, CallOptions.DEFAULT);
     }
 
-    /** Whether a new attempt asks gRPC for a response at once, before the caller wants one. */
+    /** Whether a new attempt requests its first response from gRPC as soon as it starts. */
     protected boolean wantsResponse() {
         return true;
     }
 
-    /** Called when an attempt ends without an error. The result says whether a response came. */
+    /**
+     * Called when an attempt ends without an error. Returns the input for the call's state machine,
+     * which says whether a response arrived.
+     */
     protected abstract Input ended();
 
     /** The call has ended with the response of its last attempt. */
@@ -263,7 +266,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         else step(System.nanoTime(), ErrorDecoder.read(status, sent(), core.settings.tls()));
     }
 
-    /** A member has refused the attempt with an error of the protocol. */
+    /** A member has refused the attempt with one of Quorate's own errors. */
     protected void refused(ErrorDetail detail, String message) {
         Input.Refused why = ErrorDecoder.refused(detail, message, this::follows);
         if (needsCredential) core.authenticator.refused(bearer, why.reason());

@@ -26,7 +26,7 @@ public final class ClientContext {
     public final ClientLoop loop;
     public final Links links;
 
-    /** The routing of group 1, which shares its endpoints with all other groups. */
+    /** The routing state of group 1, the metadata group. All other groups share its endpoints. */
     public final Routing routing;
 
     public final Routes routes;
@@ -83,7 +83,9 @@ public final class ClientContext {
         return true;
     }
 
-    /** Marks the client as in use, which keeps the discovery of moved members running. */
+    /**
+     * Marks the client as in use. Only a client in use keeps looking for members' new addresses.
+     */
     public void markUsed() {
         discovery.markUsed();
     }
@@ -98,7 +100,7 @@ public final class ClientContext {
         outstanding--;
     }
 
-    /** Whether the next call should go on a stream. */
+    /** Whether to batch the next call on a shared stream, given the number of outstanding calls. */
     public boolean isBatchingWorthwhile() {
         return settings.isBatchingWorthwhile().test(outstanding);
     }

@@ -73,7 +73,7 @@ public final class ErrorDecoder {
         return Optional.ofNullable(status.getDescription()).orElse("");
     }
 
-    /** Reads a status that has no error detail of the protocol. */
+    /** Decodes a plain gRPC status, which carries none of Quorate's error details. */
     static Input read(Status status, Sent sent, Optional<ChannelCredentials> tls) {
         String message = message(status);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {

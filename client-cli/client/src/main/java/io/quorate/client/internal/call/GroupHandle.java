@@ -22,13 +22,13 @@ import java.util.Set;
  */
 public final class GroupHandle {
 
-    /** The most batch streams for one kind of call. */
+    /** The most streams of batched calls that the client opens to one group, per kind of call. */
     private static final int PIPES_MAX = 8;
 
     /**
-     * The most exactly-once registrations that one client holds with a group. The group's table of
-     * registrations is limited and shared by all clients, so beyond this number the client reuses
-     * its own.
+     * The most exactly-once registrations that one client holds with a group. Beyond this number,
+     * the client reuses those it already has, because all clients share the group's limited table
+     * of registrations.
      */
     private static final int REGISTRATIONS_MAX = 16;
 
@@ -45,7 +45,10 @@ public final class GroupHandle {
     public final Set<LeaderWaiter> waiting = new LinkedHashSet<>();
     private final Map<CallKind, List<BatchStream>> pipes = new EnumMap<>(CallKind.class);
 
-    /** The exactly-once registrations. Pending ones count too, as many calls may come at once. */
+    /**
+     * This client's registrations with the group for exactly-once writes. Pending ones are
+     * included, so that many simultaneous calls cannot exceed the limit on registrations.
+     */
     private final ArrayDeque<SharedLookup<Registration>> registrations = new ArrayDeque<>();
 
     private boolean isRing;
@@ -90,8 +93,9 @@ public final class GroupHandle {
     }
 
     /**
-     * Returns a new exactly-once registration or, once the client has the maximum number, reuses an
-     * existing one. A new one contacts the group when it is first used.
+     * Returns a registration, the client id under which the group deduplicates writes. Creates a
+     * new one until the maximum number is reached, and then reuses them in turn. A new one contacts
+     * the group when it is first used.
      */
     public SharedLookup<Registration> takeRegistration() {
         registrations.removeIf(Registration::hasExpired);
@@ -149,8 +153,9 @@ public final class GroupHandle {
     }
 
     /**
-     * The stream that calls of one kind share, so that writes and reads do not wait for each other.
-     * If a stream is stuck, new calls take another one, up to a limit.
+     * The stream shared by all calls of this kind. Each kind has its own, so that writes and reads
+     * do not wait for each other. If a stream is stuck, new calls use another one, up to a maximum
+     * number of streams.
      */
     BatchStream pipe(CallKind kind) {
         List<BatchStream> ofKind = pipes.computeIfAbsent(kind, itsKind -> new ArrayList<>());

@@ -9,8 +9,8 @@ import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
 /**
- * A call that the client sends by itself or on a stream, whichever is better when the call begins.
- * Runs on the client's event loop.
+ * A call that is sent either as a single RPC or in a batch on a stream. The client chooses when the
+ * call begins. Runs on the client's event loop.
  */
 public final class KvCall<Q extends MessageLite, R> extends CallerTask
         implements ResponseHandler<R> {
@@ -64,8 +64,8 @@ public final class KvCall<Q extends MessageLite, R> extends CallerTask
     }
 
     /**
-     * If a transaction across groups has locked the key, retries as a separate call, so as not to
-     * hold up the stream. Reports any other failure.
+     * If a cross-group transaction has locked the key, retries as a separate gRPC call, so that the
+     * wait does not block the other operations on the shared stream. Reports any other failure.
      */
     @Override
     public void failed(Failure why) {

@@ -23,10 +23,10 @@ final class MemberDiscovery {
     /** How often to poll while a member is unresponsive, and the timeout of each poll. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The number of intervals between polls while all members respond. */
+    /** While all members respond, they are polled only once in this many poll intervals. */
     private static final int CALM_INTERVALS = 10;
 
-    /** How many intervals lie between two requests to a silent endpoint. */
+    /** An unresponsive endpoint is probed once in this many poll intervals. */
     private static final int PROBE_INTERVALS = 5;
 
     private final ClientContext core;

@@ -37,13 +37,18 @@ public final class MemberLinks {
             return member.equals(ANY) || member.equals(node);
         }
 
-        /** The failure of a call that the wrong member has answered. */
+        /**
+         * The failure for a call that was answered by {@code node} instead of the intended member.
+         */
         Failure missed(Endpoint asked, String node) {
             return Failures.notDone(
                     Reason.UNREACHABLE, asked.address() + ": " + node + " answers there");
         }
 
-        /** The member's id, or else the address. They cannot collide, because no id has a colon. */
+        /**
+         * The member's id, or the address if any member will do. An id never equals an address,
+         * because only addresses contain a colon.
+         */
         private String key() {
             return member.equals(ANY) ? endpoint.address() : member;
         }
@@ -98,7 +103,7 @@ public final class MemberLinks {
         this.core = core;
     }
 
-    /** The connection to a member. Calls that need it at the same time share one search. */
+    /** The connection to a member. Concurrent calls share one attempt to reach that member. */
     SharedLookup<Path> to(Target target) {
         for (SharedLookup<Path> each : paths.values()) {
             each.known().filter(path -> !path.isOpen()).ifPresent(path -> drop(each, path));
@@ -120,7 +125,10 @@ public final class MemberLinks {
         return Optional.ofNullable(paths.get(target.key())).flatMap(SharedLookup::known);
     }
 
-    /** Offers a connection on which a lookup found a member. Returns whether it is kept. */
+    /**
+     * Caches a connection that is known to reach this member, unless one is cached already. Returns
+     * whether this one was cached.
+     */
     boolean offer(String member, Path path) {
         SharedLookup<Path> its = to(new Target(member, path.endpoint()));
         if (its.known().isPresent()) return false;

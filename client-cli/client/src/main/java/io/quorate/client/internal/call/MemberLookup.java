@@ -31,14 +31,14 @@ final class MemberLookup {
     private static final long HEDGE_NANOS = 500_000_000L;
 
     /**
-     * How often a lookup may reconnect until some member answers. After that, the limit grows with
-     * the cluster's size.
+     * The most reconnects of a lookup while no member has answered yet. Once one answers, the limit
+     * is set from the cluster's size.
      */
     private static final int REDIALS_FIRST = 3;
 
     /**
-     * A lookup may reconnect this many times for each member of the cluster. The chance that a
-     * random load balancer never picks the wanted member is then about 2 percent.
+     * Limits a lookup's reconnections to this number times the cluster size. A random load balancer
+     * then misses the wanted member in only about 2 percent of lookups.
      */
     private static final int ROUNDS_MAX = 4;
 
@@ -184,9 +184,9 @@ final class MemberLookup {
         }
 
         /**
-         * Accepts this connection if the wanted member answered on it. That needs a check, because
-         * a member of an older release answers itself instead of forwarding. If another lookup has
-         * found a connection meanwhile, that one is kept, because replacing it would leak it.
+         * Accepts this connection if the wanted member answered on it. A member of an older release
+         * answers in its own name instead of forwarding the request. If another lookup has found a
+         * connection meanwhile, that one is kept, because replacing it would leak it.
          */
         private void end(StatusResponse status) {
             boolean hasAnother = !core.memberLinks.known(target).orElse(path).equals(path);
@@ -198,7 +198,10 @@ final class MemberLookup {
             succeed(path);
         }
 
-        /** Records the failure to report, preferring the one from the member's own address. */
+        /**
+         * Records this connection's failure. The lookup reports only one: the first failure at the
+         * member's own address, or else the first of all.
+         */
         private void note(Failure why) {
             boolean isFirst = number == 1 && !isNoted;
             if (isFirst || firstFailure.isEmpty()) firstFailure = Optional.of(why);

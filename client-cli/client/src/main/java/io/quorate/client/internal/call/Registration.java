@@ -57,7 +57,7 @@ public final class Registration {
         new UnaryCall<>(group, method, request, machine, handler).asBackground().timed().run();
     }
 
-    /** Whether a lookup has made a registration that has expired since. */
+    /** Whether the lookup holds a registration for exactly-once writes, and that has expired. */
     public static boolean hasExpired(SharedLookup<Registration> lookup) {
         return lookup.known().filter(Registration::isExpired).isPresent();
     }
@@ -125,13 +125,16 @@ public final class Registration {
     }
 
     /**
-     * A write with its sequence number, which {@code context} carries in the request. When the
-     * write ends, its number counts as answered, and then the caller is told.
+     * An exactly-once write, whose sequence number is in {@code context}. When the write succeeds
+     * or fails, this handler marks the number as answered, and then notifies the caller.
      */
     public record Numbered<R>(Registration owner, RequestContext context, ResponseHandler<R> caller)
             implements ResponseHandler<R> {
 
-        /** Marks the number as answered. Call it directly only if the write is never sent. */
+        /**
+         * Marks this write's sequence number as answered. A result or failure does that by itself,
+         * so call this directly only if the write is never sent.
+         */
         public void end() {
             owner.ended(context.getSequence());
         }

@@ -9,10 +9,13 @@ import java.util.function.Function;
 /** Receives the end of a call that has one response. Runs on the event loop. */
 public interface ResponseHandler<R> {
 
-    /** The member that sent a response, with its cluster and that cluster's epoch. */
+    /**
+     * The member that sent a response, its cluster, and that cluster's epoch: a number that rises
+     * at each restore or disaster failover.
+     */
     record Origin(long clusterId, long epoch, String node) {}
 
-    /** Reads and keeps the response of an attempt, which may still fail. */
+    /** Decodes and keeps the response to one attempt. The call may still fail afterwards. */
     Origin decode(R response);
 
     /** The call has succeeded, with the response that was decoded last. */

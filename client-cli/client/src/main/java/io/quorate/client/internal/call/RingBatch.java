@@ -67,7 +67,10 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         return attempts.size() == OPERATIONS_MAX || bytes >= PipelineMachine.BATCH_BYTES_MAX;
     }
 
-    /** Makes the attempt of a call, which joins this batch when it sends its request. */
+    /**
+     * Creates a stand-in gRPC call for one attempt. It adds its request to this batch instead of
+     * sending it.
+     */
     public <Q extends MessageLite, R> ClientCall<Q, R> newAttempt(
             KvMethod<Q, R> verb, Call<Q, R> owner) {
         return new Attempt<>(verb, owner);
@@ -190,7 +193,10 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
             owner.onClose(status, trailers);
         }
 
-        /** Fails the attempt as not done, as the connection closed. Its call tries elsewhere. */
+        /**
+         * Fails this attempt because the connection closed before it was sent. It had no effect, so
+         * the call can try another member.
+         */
         void endUnsent() {
             var detail = ErrorDetail.newBuilder().setOutcome(OperationOutcome.NOT_DONE);
             refuse(

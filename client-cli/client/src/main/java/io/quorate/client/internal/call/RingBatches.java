@@ -30,7 +30,10 @@ public final class RingBatches {
         pausedUntilNanos = nowNanos + PAUSE_NANOS;
     }
 
-    /** The open batch for attempts with this key. A new one is sent after the current task. */
+    /**
+     * The batch that is collecting requests with this batch key. If there is none or it is full,
+     * starts a new one, which is sent after the event loop's current task.
+     */
     public RingBatch of(RingBatch.Key key) {
         RingBatch open = gathering.get(key);
         if (open != null && !open.isFull()) return open;

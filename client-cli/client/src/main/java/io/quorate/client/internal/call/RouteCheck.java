@@ -16,7 +16,9 @@ public final class RouteCheck {
     /** The most members to ask about a route: a majority of a cluster of seven. */
     static final int RESPONSES_MAX = 4;
 
-    /** How long a call looks for a member that can confirm a route. */
+    /**
+     * How long a call keeps asking members for a confirmed answer to which group holds a keyspace.
+     */
     static final long SEARCH_NANOS = 1_000_000_000L;
 
     private final Routes routes;
@@ -29,7 +31,10 @@ public final class RouteCheck {
         this.routes = routes;
     }
 
-    /** The route to follow; empty if another member is to be asked. */
+    /**
+     * Judges a member's answer about which group holds a keyspace. Returns the route to use, or
+     * empty if the client should ask another member.
+     */
     Optional<KeyspaceRoute> decide(long nowNanos, KeyspaceRoute route) {
         boolean hasEnded = routes.hasEnded(route);
         if (!hasEnded && !route.getUnconfirmed()) return follow(route);
@@ -39,9 +44,9 @@ public final class RouteCheck {
             responses = 0;
             firstNanos = nowNanos;
         }
-        // A route to a deleted group is certainly stale only if the member marked it as
-        // unconfirmed. Without the mark it may be current: group 1 keeps the route until the
-        // deletion is complete, and older releases never set the mark.
+        // Discard a route to a deleted group only if the member that sent it marked it as
+        // unconfirmed. An unmarked one may still be current: the metadata group (group 1) keeps a
+        // route until the deletion is complete. Also, older releases never set the mark.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds a keyspace's group by asking group 1 to describe the keyspace. Either the response or a
- * redirect names the group. The first attempts are always linearizable reads, because a partitioned
- * member may still list a deleted keyspace.
+ * Finds a keyspace's group by asking group 1, which lists all keyspaces, to describe it. Either the
+ * response or a redirect names the group. The first few attempts are linearizable whatever level
+ * the caller chose, because a partitioned member may still list a deleted keyspace.
  */
 final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
 

@@ -25,7 +25,7 @@ public final class Routes {
      */
     private static final int REMEMBERED_MAX = 16_384;
 
-    /** Group 1. May be read from any thread. */
+    /** The handle of group 1, which holds the cluster's metadata. May be read from any thread. */
     public final GroupHandle first;
 
     private final ClientContext core;
@@ -119,7 +119,8 @@ public final class Routes {
 
     /**
      * Forgets a keyspace's cached group after that group has answered that it does not hold the
-     * keyspace. Any group but group 1 holds only one keyspace, so it is also recorded as deleted.
+     * keyspace. Every group except group 1 exists for just one keyspace, so such a group is also
+     * marked as deleted.
      */
     public void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
@@ -141,7 +142,10 @@ public final class Routes {
         return groupNumber(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }
 
-    /** Whether this client has known a keyspace of this name outside group 1. */
+    /**
+     * Whether this client has ever seen a keyspace of this name in a group other than the default
+     * one, group 1.
+     */
     public boolean hadOwnGroup(String keyspace) {
         return ofEndedGroups.containsKey(keyspace)
                 || known(keyspace).orElse(Floors.FIRST_GROUP) != Floors.FIRST_GROUP;

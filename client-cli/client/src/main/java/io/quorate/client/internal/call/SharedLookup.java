@@ -39,7 +39,10 @@ public final class SharedLookup<T> {
     private Optional<T> known = Optional.empty();
     private boolean isInFlight;
 
-    /** Creates a lookup of a route or a registration, which retries transient failures. */
+    /**
+     * Creates a lookup that retries transient failures. It finds a keyspace's group, or obtains the
+     * client's registration for exactly-once writes.
+     */
     SharedLookup(ClientContext core, Request<T> request) {
         this(core, request, Reason::mayPass, "the keyspace's group was not reached in time");
     }
@@ -113,7 +116,7 @@ public final class SharedLookup<T> {
         return waiters.stream().filter(each -> each.deadlineNanos - now < GRACE_NANOS).toList();
     }
 
-    /** A call that waits for the result. It counts as outstanding. */
+    /** A call that waits for the lookup. It counts toward the client's limit on open calls. */
     final class Waiter implements LoopTask, TimerWheel.Task {
 
         private final TimerWheel.Timer timer = new TimerWheel.Timer(this);

@@ -38,7 +38,7 @@ final class CallbackThreads implements Executor {
     }
 
     /**
-     * @param later runs a task {@link #STALL_MS} later
+     * @param later an executor that runs each task after a delay of {@link #STALL_MS}
      */
     @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // addThread raises the core size
     CallbackThreads(Executor later) {
@@ -83,7 +83,7 @@ final class CallbackThreads implements Executor {
         pool.setCorePoolSize(Math.min(THREADS_MAX, threads + 1));
     }
 
-    /** The threads end once they have nothing to do. */
+    /** Lets the callback threads end as soon as they are idle. */
     void close() {
         pool.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }

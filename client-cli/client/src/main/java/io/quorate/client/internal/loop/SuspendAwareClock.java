@@ -70,7 +70,10 @@ public final class SuspendAwareClock {
             return (long) (Double.parseDouble(text.substring(0, text.indexOf(' '))) * 1e9);
         }
 
-        /** The uptime in nanoseconds, or the last value if the process is out of descriptors. */
+        /**
+         * The uptime in nanoseconds. Returns the previous value if the uptime file cannot be read,
+         * as when the process is out of file descriptors.
+         */
         @Override
         public long getAsLong() {
             try {

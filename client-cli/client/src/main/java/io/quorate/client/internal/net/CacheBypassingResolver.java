@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
 public final class CacheBypassingResolver implements HostNames {
 
     /**
-     * How many letters of a host name vary in case. Five give 31 other spellings, one for each
-     * second. So a spelling has left the JVM's 30-second DNS cache before it is used again.
+     * How many letters of a host name are varied between upper and lower case, to bypass the JVM's
+     * case-sensitive DNS cache. Five give 31 other spellings, one per second, so each has left the
+     * 30-second cache before it is used again.
      */
     private static final int LETTERS_MAX = 5;
 
@@ -57,7 +58,11 @@ public final class CacheBypassingResolver implements HostNames {
         return List.of(InetAddress.getAllByName(host));
     }
 
-    /** Looks up a respelled name, then the original, as some hosts files are case-sensitive. */
+    /**
+     * Bypasses the JVM's DNS cache by varying the case of the name's letters. Falls back to the
+     * original name, as some hosts files are case-sensitive. A name too short to vary is first
+     * looked up with {@code getent}.
+     */
     @Override
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
         long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
@@ -70,7 +75,10 @@ public final class CacheBypassingResolver implements HostNames {
         }
     }
 
-    /** Whether the host is a name with too few letters to vary their case. IP addresses are not. */
+    /**
+     * Whether the host name has too few letters to bypass the JVM's DNS cache by varying their
+     * case. False for an IP address.
+     */
     private static boolean isShortName(String host) {
         long letters = host.chars().filter(Character::isLetter).count();
         return letters > 0 && letters < LETTERS_MAX && NAME.matcher(host).matches();
@@ -86,8 +94,8 @@ public final class CacheBypassingResolver implements HostNames {
     }
 
     /**
-     * Respells a host name: each bit of {@code second} flips the case of one letter. With fewer
-     * letters, the spelling changes less often.
+     * Varies the letter case of a host name, to bypass the JVM's case-sensitive DNS cache. Each bit
+     * of {@code second} flips one letter. A name with too few letters changes less often.
      */
     static String spelled(String host, long second) {
         char[] name = host.toCharArray();

@@ -15,7 +15,7 @@ final class ConnectionMonitor {
     private final Links links;
     private boolean hasConnected;
 
-    /** Owned by the event loop. */
+    /** Whether a DNS lookup is scheduled. Used only on the event loop. */
     private boolean isResolveScheduled;
 
     ConnectionMonitor(Links links, Link link, String endpoint) {

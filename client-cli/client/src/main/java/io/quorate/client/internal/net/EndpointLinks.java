@@ -27,7 +27,10 @@ public final class EndpointLinks {
         return calls;
     }
 
-    /** The connection for batch streams. It is separate, so that a full stream delays no call. */
+    /**
+     * The connection for streams of batched operations. It is separate from the other connections,
+     * so that a congested stream does not delay single calls.
+     */
     public Link forPipes(long nowNanos) {
         if (pipes == null) pipes = toAnyMember(Link.WINDOW_BYTES, nowNanos);
         return pipes;

@@ -23,7 +23,7 @@ final class GrpcNameResolver extends NameResolver {
 
     private static final String SCHEME = "quorate";
 
-    /** The resolver argument that carries a channel's name lookup. */
+    /** The key under which a channel passes its DNS lookup to gRPC's name resolver. */
     static final Args.Key<LastKnown> NAMES = Args.Key.create("quorate-names");
 
     /**
@@ -79,7 +79,10 @@ final class GrpcNameResolver extends NameResolver {
         refresh();
     }
 
-    /** Runs in gRPC's synchronization context, like everything but {@link #resolve}. */
+    /**
+     * Starts a lookup, unless one is running. gRPC runs this class's methods one at a time, in its
+     * synchronization context; only {@link #resolve} runs outside it.
+     */
     @Override
     public void refresh() {
         if (isResolving) return;

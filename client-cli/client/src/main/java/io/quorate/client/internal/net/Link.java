@@ -76,7 +76,8 @@ public final class Link {
     private int watches;
 
     /**
-     * @param windowBytes how much the server may send on a stream before the client asks for it
+     * @param windowBytes the flow-control window: how many unread bytes the server may send on a
+     *     stream
      */
     Link(Links links, Endpoint endpoint, EndpointName name, int windowBytes, long nowNanos) {
         ClientSettings settings = links.settings;
@@ -168,8 +169,8 @@ public final class Link {
     }
 
     /**
-     * Reports a failed attempt to the link's {@code Reconnector}, if it has one. That consults the
-     * group's routing, so record the failure there first.
+     * Reports a failed attempt to the link's {@code Reconnector}, if it has one. Record the failure
+     * in {@code group} before calling this, because the reconnector reads that routing state.
      */
     public void failed(Routing group, long beganNanos, long nowNanos) {
         reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
@@ -202,7 +203,9 @@ public final class Link {
         channel.resetConnectBackoff();
     }
 
-    /** Cancels a call, and looks the name up again in case the call waited for a stale address. */
+    /**
+     * Cancels a call. Also resolves the host name again, in case the call hung on a stale address.
+     */
     public void abandon(ClientCall<?, ?> call) {
         resolveAgain(System.nanoTime());
         cancel(call);

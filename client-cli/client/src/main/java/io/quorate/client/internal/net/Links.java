@@ -40,7 +40,8 @@ public final class Links {
     private final EndpointLinks[] byIndex = new EndpointLinks[Routing.ADDRESSES_MAX];
 
     /**
-     * @param routing the routing of group 1, which shares its endpoints with all other groups
+     * @param routing the routing of group 1, the metadata group. All other groups use its list of
+     *     endpoints too
      */
     public Links(ClientSettings settings, ClientLoop loop, Routing routing) {
         this.settings = settings;
@@ -49,7 +50,10 @@ public final class Links {
         this.interceptors = GuardedCall.around(settings.interceptors(), loop::executeLater);
     }
 
-    /** The connections to an endpoint. Retires those of any earlier address with the same index. */
+    /**
+     * The connections to an endpoint. If the endpoint has replaced another address in the endpoint
+     * table, the connections to the old address are retired.
+     */
     public EndpointLinks to(Endpoint endpoint) {
         EndpointLinks known = byIndex[endpoint.index()];
         if (known != null) {
@@ -61,7 +65,7 @@ public final class Links {
         return byIndex[endpoint.index()];
     }
 
-    /** Adds the addresses of a name that covers several members as endpoints. */
+    /** Adds as endpoints the addresses of a DNS name that resolves to several members. */
     void resolved(Address name, List<String> addresses) {
         for (String address : addresses) {
             routing.alsoGiven(address);

@@ -50,8 +50,9 @@ final class Reconnector {
     }
 
     /**
-     * Reconnects after a failed attempt if the member is unhealthy, within the rate limit. An
-     * attempt that began on an earlier connection is ignored.
+     * Called after a failed attempt. If the endpoint may be a load balancer and its member is
+     * unhealthy, reconnects to reach another member, within the rate limit. Ignores an attempt that
+     * began on an earlier connection.
      */
     void failed(Routing group, long beganNanos, long nowNanos) {
         if (!group.isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;

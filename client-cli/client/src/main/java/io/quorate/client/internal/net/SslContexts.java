@@ -59,7 +59,10 @@ public final class SslContexts {
         return keys;
     }
 
-    /** Builds a context on the JDK's TLS, because a manager's key may be locked in hardware. */
+    /**
+     * Builds a TLS context from the given managers. It uses the JDK's TLS provider, because a key
+     * manager's private key may be in hardware that does not export it.
+     */
     public static SslContext ofManagers(Optional<TrustManager> trust, Optional<KeyManager> keys) {
         var builder = SslContextBuilder.forClient();
         trust.ifPresent(builder::trustManager);

@@ -20,12 +20,18 @@ public final class GroupRegistrations {
     private final Map<Integer, Place> byGroup = new HashMap<>();
     private volatile Optional<Registration> inFirst = Optional.empty();
 
-    /** The registration with group 1, if it is made. May be called from any thread. */
+    /**
+     * The client's registration for exactly-once writes in group 1; empty if it has not registered.
+     * May be called from any thread.
+     */
     public Optional<Registration> inFirst() {
         return inFirst;
     }
 
-    /** Whether the client has an unexpired registration with group 1. Thread-safe. */
+    /**
+     * Whether the client's registration for exactly-once writes in group 1 exists and has not
+     * expired. Thread-safe.
+     */
     public boolean isInFirst() {
         return inFirst.isPresent() && !inFirst.get().isExpired();
     }
@@ -39,7 +45,10 @@ public final class GroupRegistrations {
         return byGroup.get(group.number).registration();
     }
 
-    /** Remembers an exactly-once registration if it is with group 1, and ignores any other. */
+    /**
+     * Remembers the client's exactly-once registration with group 1, so that any thread can read
+     * it. Does nothing for other groups.
+     */
     void registered(GroupHandle group, Registration there) {
         if (group.number == Floors.FIRST_GROUP) inFirst = Optional.of(there);
     }

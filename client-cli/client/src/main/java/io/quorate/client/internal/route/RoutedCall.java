@@ -81,8 +81,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to send the call to group 1 without looking up the keyspace's group. Under load the
-     * client does the lookup instead, because a wrong guess would get many calls refused.
+     * Whether to skip looking up the keyspace's group, and guess that it is group 1, the default.
+     * Under load the client does not guess, because a wrong guess would get many calls refused.
      */
     private boolean triesFirstGroup() {
         return switch (mode) {
@@ -114,16 +114,19 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         send(Optional.of(there));
     }
 
-    /** Handles a failed route lookup or, if the group is already known, a failed registration. */
+    /**
+     * Handles a failure to look up the keyspace's group or, if the group is already known, to
+     * register with it for exactly-once writes.
+     */
     private void lookupFailed(Failure why) {
         if (group == null && firstGroupStandsIn(why)) enter(Floors.FIRST_GROUP);
         else if (group == null || !reroutes(why)) failed.accept(why);
     }
 
     /**
-     * Whether to send a call to group 1 after the lookup found no such keyspace. The leases and the
-     * history of group 1 are shared by its keyspaces, so calls about them still work after one is
-     * deleted. False if the keyspace had its own group.
+     * Whether to send a call to group 1 although its keyspace was not found. The keyspaces in group
+     * 1 share its leases and history, so calls about leases or history still work after the
+     * keyspace is deleted. False if the keyspace had its own group.
      */
     private boolean firstGroupStandsIn(Failure why) {
         boolean isMissing =

@@ -8,17 +8,24 @@ public enum RoutingMode {
      */
     GUESSED,
     /**
-     * The client uses the keyspace's cached group, or else looks it up first. For a request that
-     * does not name its keyspace, or that must stay in order with others.
+     * The client always sends the call to group 1 first, which holds the directory of keyspaces. If
+     * the keyspace is not in that group, it retries at the right one. For requests that describe,
+     * change or repair a keyspace.
      */
     BY_DIRECTORY,
     /**
-     * The client uses the cached group, or else looks it up first. For a request that names no
-     * keyspace, or must stay in order with others.
+     * The client takes the keyspace's group from its cache, or else looks it up before sending.
+     * Used for a request that names no keyspace, or that must stay in order with others.
      */
     KNOWN,
-    /** The client bypasses its route cache, as the request would do harm in a wrong group. */
+    /**
+     * The client always looks up the keyspace's group instead of using its cache, because the
+     * request would do harm in a wrong group.
+     */
     CONFIRMED,
-    /** As {@link #CONFIRMED}, but with no fallback to group 1 if the keyspace is missing. */
+    /**
+     * As {@link #CONFIRMED}, but if the keyspace does not exist, the call fails instead of going to
+     * group 1.
+     */
     EXISTING
 }

@@ -1,6 +1,6 @@
 /**
- * Takes a call to the group that holds its keyspace, and on to another group if the keyspace has
- * moved. It is not API, and must not know what the call asks.
+ * Routes a call to the group that holds its keyspace, and reroutes it if the keyspace has moved.
+ * This package is not public API, and must not depend on the content of the call.
  *
  * <p>Start reading at {@code RoutedCall}.
  */

@@ -11,7 +11,10 @@ import java.util.function.Consumer;
  */
 final class LockedTarget implements Target {
     interface Request {
-        /** Sends it for a key, and later reports the kind of its failure, if it has one. */
+        /**
+         * Sends the request for a key. Later calls {@code end} with the kind of failure, or with
+         * empty on success.
+         */
         void send(int key, Consumer<Optional<String>> end);
     }
 
