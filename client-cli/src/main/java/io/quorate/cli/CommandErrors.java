@@ -56,8 +56,7 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // A file has failed, but standard output still works. So flush what was printed so
-                // far.
+                // Only a file has failed, not standard output, so flush what was printed.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

@@ -61,10 +61,7 @@ final class CommandHint {
 
     private CommandHint() {}
 
-    /**
-     * @param typed a word that is not a command
-     * @param commands the commands that are valid at that position
-     */
+    /** {@code typed} is a word that is not a command; {@code commands} are those valid there. */
     static Optional<String> of(String typed, Collection<String> commands) {
         String equivalent = OF_OTHER_TOOLS.getOrDefault(typed, "");
         if (commands.contains(equivalent.split(" ", 2)[0])) return Optional.of(equivalent);

@@ -157,11 +157,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         Runtime.getRuntime().halt(code);
     }
 
-    /**
-     * Runs one command.
-     *
-     * @return the exit code, one of {@link ExitCode}
-     */
+    /** Runs one command, and returns its {@link ExitCode}. */
     public static int run(String[] args, Streams streams) {
         return run(args, streams, new Interruption(), new Clients.PerCommand());
     }
@@ -270,8 +266,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
                 .optionListHeading("%n")
                 .commandListHeading("%nCommands:%n");
         if (command.getCommand() instanceof CommandGroup) {
-            // The help of a command group, such as 'kvctl lease', omits the options. The help of
-            // each subcommand lists its own.
+            // The help of a group such as 'kvctl lease' leaves the options to its subcommands.
             var sections = new ArrayList<>(help.sectionKeys());
             sections.removeAll(List.of(SECTION_KEY_OPTION_LIST_HEADING, SECTION_KEY_OPTION_LIST));
             help.sectionKeys(sections);

@@ -23,9 +23,7 @@ import java.util.regex.Pattern;
  */
 final class PlaygroundRelay {
 
-    /**
-     * Matches the node ids in the encoded {@code Hello} message that opens a link between nodes.
-     */
+    /** Matches the node ids in the encoded {@code Hello} that opens a link between nodes. */
     private static final Pattern HELLO = Pattern.compile("\\x1a\\x02n(\\d)\\x22\\x02n(\\d)");
 
     /**
@@ -96,8 +94,7 @@ final class PlaygroundRelay {
                 to.getOutputStream().write(buffer, 0, count);
             }
         } catch (IOException closed) {
-            // A node has closed the connection, or the thread that forwards the opposite direction
-            // has.
+            // A node, or the thread for the opposite direction, has closed the connection.
         }
     }
 

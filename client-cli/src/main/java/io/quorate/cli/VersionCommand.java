@@ -30,10 +30,7 @@ final class VersionCommand extends KvctlCommand {
         return Optional.ofNullable(packaged).orElse("unpackaged");
     }
 
-    /**
-     * Prints the version. The Git commit goes to standard error, because scripts parse the standard
-     * output.
-     */
+    /** Prints the version. The Git commit goes to stderr, because scripts parse stdout. */
     static int printText(Streams streams) throws Streams.BrokenStream {
         streams.line("kvctl " + version());
         streams.flush();

@@ -26,9 +26,7 @@ public record AddressSyntax(HostKind kind, String host, String portText) {
         INVALID_IPV6,
         /** A host that contains colons, like an IPv6 address, but is not in brackets. */
         UNBRACKETED_IPV6,
-        /**
-         * A host that is none of the other kinds counts as a name. Its characters are not checked.
-         */
+        /** Any host that is none of the other kinds. Its characters are not checked. */
         NAME
     }
 

@@ -88,10 +88,7 @@ public final class BackupFrame {
 
         IOException unknownVersion(int version);
 
-        /**
-         * The error for an invalid length of a snapshot's manifest or of the backup's list of
-         * groups.
-         */
+        /** The error for an invalid length of a manifest or of the backup's list of groups. */
         IOException badLength(String what, int length);
 
         IOException extraBytes();
@@ -117,9 +114,7 @@ public final class BackupFrame {
                     };
         }
 
-        /**
-         * The numbers of the groups that the backup holds after group 1, in the order of the file.
-         */
+        /** The numbers of the backup's groups after group 1, in file order. */
         public List<Integer> otherGroups() {
             ByteBuffer list = ByteBuffer.wrap(groupList.orElse(new byte[0]));
             List<Integer> groups = new ArrayList<>();
@@ -139,9 +134,7 @@ public final class BackupFrame {
             return readWithHash("manifest");
         }
 
-        /**
-         * Reads exactly {@code length} bytes of the current part's files. The caller verifies them.
-         */
+        /** Reads exactly {@code length} bytes of this part's files. The caller verifies them. */
         public void readContent(byte[] into, int length) throws IOException {
             if (in.readNBytes(into, 0, length) < length) throw errors.corrupt("it is cut short");
         }

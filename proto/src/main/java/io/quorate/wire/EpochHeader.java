@@ -20,10 +20,7 @@ public final class EpochHeader {
         if (epoch > 0) headers.put(KEY, Long.toString(epoch));
     }
 
-    /**
-     * The epoch (count of restores and failovers) in a call's headers; 0 if the header is missing
-     * or not a number.
-     */
+    /** The epoch (count of restores and failovers) in the headers; 0 if missing or not a number. */
     public static long of(Metadata headers) {
         String text = headers.get(KEY);
         try {

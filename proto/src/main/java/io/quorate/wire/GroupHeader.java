@@ -9,10 +9,7 @@ public final class GroupHeader {
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
 
-    /**
-     * The header value that asks the member to route the call by its keyspace, even if the call is
-     * part of a session.
-     */
+    /** The header value that asks the member to route a call by keyspace, even in a session. */
     public static final String AUTO = "auto";
 
     private GroupHeader() {}

@@ -19,9 +19,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The content of a PEM file (RFC 7468). Text between its blocks is ignored.
- *
- * @param path the name by which the operator knows the file
+ * The content of a PEM file (RFC 7468). Text between its blocks is ignored. {@code path} is the
+ * name by which the operator knows the file.
  */
 public record PemFile(Path path, String text) {
 
@@ -50,10 +49,7 @@ public record PemFile(Path path, String text) {
         return read(path, path);
     }
 
-    /**
-     * Reads the file at {@code source}. Messages call it {@code path}, the name that the operator
-     * knows.
-     */
+    /** Reads {@code source}. Messages call it {@code path}, the name that the operator knows. */
     public static PemFile read(Path path, Path source) throws CertificateFileException {
         String problem;
         try {

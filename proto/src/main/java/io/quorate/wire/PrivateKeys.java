@@ -24,10 +24,7 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /**
-     * Reads the private key in a file. It must match {@code pair}, the public key in the file
-     * {@code certificate}.
-     */
+    /** Reads a private key. It must match {@code pair}, the public key in {@code certificate}. */
     static PrivateKey read(PemFile file, PublicKey pair, Path certificate)
             throws CertificateFileException {
         PemFile.Block block =

@@ -76,9 +76,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
     }
 
     /**
-     * The steps of one call, in the order in which they run. A step may have to wait until a token
-     * is verified, or until this node has caught up with the leader. Whatever the client sends
-     * meanwhile is queued.
+     * The steps of one call, in order. A step may wait until a token is verified, or until this
+     * node has caught up with the leader. Whatever the client sends meanwhile is queued.
      */
     private final class Dispatch<Q, A> extends ServerCall.Listener<Q>
             implements AccessControl.OpenStream {
@@ -123,10 +122,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             this.headers = headers;
         }
 
-        /**
-         * Authenticates the caller. A caller who may not use the method is refused before its
-         * request is read.
-         */
+        /** Authenticates the caller, and refuses a forbidden method before reading the request. */
         Dispatch<Q, A> start() {
             isWaiting = true;
             authorizer.authenticate(
@@ -141,8 +137,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             // put under them because this node lagged and did not know its credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             if (type != MethodType.UNARY) access.opened(this);
-            // Ask for two requests, so that the service can report an error if a unary call sends a
-            // second.
+            // Ask for two requests, so the service can reject a unary call that sends a second.
             if (type.clientSendsOneMessage()) call.request(2);
             else if (mayGoToLeader()) call.prefetch();
             else serve();
@@ -219,10 +214,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
                     .flatMap(usage -> usage.admit(request, spec.cost(), meter));
         }
 
-        /**
-         * Takes an authorized request. If the method has a single request, holds it until the
-         * client half-closes the call.
-         */
+        /** Takes an authorized request. Holds a single request until the client half-closes. */
         private void accept(Q request) {
             authorizer.admitted();
             if (first.isEmpty() && !call.isStarted()) {

@@ -69,9 +69,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private boolean isEnded;
     private volatile boolean isCancelled;
 
-    /**
-     * @param tracers record the call's memory and metrics; empty if an enclosing call already does
-     */
+    /** {@code tracers} record the call's memory and metrics; empty if an enclosing call does. */
     public LocalCall(
             EventLoop loop,
             Context context,
@@ -163,10 +161,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         caller.ended(Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
     }
 
-    /**
-     * Ends the call. The service is told in a later task, because it may be in the middle of a
-     * response.
-     */
+    /** Ends the call. The service may be in mid-response, so it is told in a later task. */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
         requests.clear();
@@ -206,8 +201,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         }
         if (isEnded) return;
         isEnded = true;
-        // As in gRPC, a call counts toward the memory limits until its client has read the
-        // responses.
+        // As in gRPC, a call counts toward the memory limits until its client reads the responses.
         if (tracers.isEmpty() || caller.isReady()) end(status, Listener::onComplete);
         else unreadEnd = Optional.of(status);
         caller.ended(

@@ -24,11 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LocalClient {
 
-    /**
-     * The method, headers, timeout and request messages of one call.
-     *
-     * @param messages at least one
-     */
+    /** The method, headers, timeout and request messages (at least one) of one call. */
     public record Request<Q, A>(
             MethodDescriptor<Q, A> method,
             Metadata headers,

@@ -37,10 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * The table of Quorate's API, with one row for each method. A node does not start if a method has
- * no row.
- */
+/** The table of Quorate's API methods. A node does not start if a method has no row. */
 public final class MethodSpecs {
 
     /** The services of the API. The client port and the peer port both serve all of them. */
@@ -190,9 +187,7 @@ public final class MethodSpecs {
 
     /**
      * The spec of a method. gRPC's health and reflection methods are not in the table, and get a
-     * read-only spec.
-     *
-     * @throws IllegalStateException if the table lacks any other method
+     * read-only spec. Throws {@code IllegalStateException} if the table lacks any other method.
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {

@@ -148,10 +148,7 @@ public final class Router {
                 .map(KeyspaceLocation::group);
     }
 
-    /**
-     * The request's keyspace whose group has the lowest number. An unknown keyspace is treated as
-     * belonging to group 1.
-     */
+    /** The request's keyspace with the lowest group number. Unknown ones count as in group 1. */
     private Optional<String> lowest(Target target) {
         List<String> names = target.keyspaces();
         if (names.isEmpty()) return Optional.empty();

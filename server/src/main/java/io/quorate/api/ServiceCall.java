@@ -36,9 +36,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private boolean isClosed;
     private volatile boolean isRefused;
 
-    /**
-     * @param context the context in which the service runs
-     */
+    /** The service runs in {@code context}. */
     ServiceCall(ServerCall<Q, A> call, Context context) {
         super(call);
         this.context = context;
@@ -64,10 +62,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return service.isPresent();
     }
 
-    /**
-     * @param starter starts the service and returns its listener, or throws a gRPC error that fails
-     *     the call
-     */
+    /** {@code starter} starts the service, or throws a gRPC error that fails the call. */
     void start(Supplier<Listener<Q>> starter) {
         Context before = context.attach();
         try {
@@ -92,7 +87,6 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /** Tells the service that the client can accept responses again. */
     void ready() {
         usage.ifPresent(CallUsage::drained);
         missedReady = service.isEmpty();

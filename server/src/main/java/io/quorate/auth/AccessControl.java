@@ -144,10 +144,8 @@ public final class AccessControl {
     }
 
     /**
-     * Whether authentication is on, and the caller is not known to be signed in. A token that this
-     * node has not verified yet does not count.
-     *
-     * @param authorization the value of the authorization header
+     * Whether authentication is on, and the caller is not known to be signed in. A token in the
+     * authorization header does not count until this node has verified it.
      */
     public boolean isUnauthenticated(ServerCall<?, ?> call, Optional<String> authorization) {
         return rights.first().isEnabled()
@@ -184,9 +182,7 @@ public final class AccessControl {
         };
     }
 
-    /**
-     * Whether a caller at the peer port is a current member. Without TLS, only loopback is trusted.
-     */
+    /** Whether a caller at the peer port is a current member. Without TLS, trusts only loopback. */
     boolean isMember(RemoteEnd remote) {
         if (!remote.isEncrypted()) return remote.address().getAddress().isLoopbackAddress();
         return remote.node()

@@ -106,9 +106,8 @@ final class Authenticator {
     }
 
     /**
-     * The caller that a credential authenticates now, if any. This does not detect a sign-out or a
-     * changed password. Authorization does that later, by comparing the caller's generation number
-     * with the user's.
+     * The caller that a credential authenticates now, if any. A sign-out or changed password is
+     * detected later, when authorization compares the caller's generation number with the user's.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {

@@ -37,9 +37,7 @@ public final class CallAuthorizer {
 
         record Allowed() implements Verdict {}
 
-        /**
-         * Refused for now. The refusal is final only once this node has caught up with the leader.
-         */
+        /** Refused for now. The refusal is final only once this node catches up with the leader. */
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
@@ -171,10 +169,7 @@ public final class CallAuthorizer {
                 || node.sync().isTooStale();
     }
 
-    /**
-     * Records that a request of this call was admitted. From now on, the caller's identity must not
-     * change.
-     */
+    /** Records that a request was admitted. From now on, the caller's identity must not change. */
     public void admitted() {
         isBound = true;
         if (areUsersOn()
@@ -226,10 +221,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes the call, and also the request if one is given.
-     *
-     * @param permissions checks the request, if the method's access policy depends on the request's
-     *     contents
+     * Authorizes the call, and the request if one is given. {@code permissions} checks the request
+     * if the method's access policy depends on its contents.
      */
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {

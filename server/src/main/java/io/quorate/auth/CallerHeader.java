@@ -9,8 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * The header that names the original caller of a forwarded call. It is trusted only from a member.
- *
- * @param address the client's IP address; empty for a call that the member has made itself
+ * {@code address} is the client's IP address; empty for the member's own call.
  */
 record CallerHeader(Caller caller, String address) {
 

@@ -11,10 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * One thread with a bounded queue, for cryptography that is too slow for the event loop. The thread
- * starts with its first task.
- */
+/** One lazily started thread with a bounded queue, for cryptography too slow for the event loop. */
 final class CryptoWorker {
 
     private static final long RETRY_AFTER_MS = 200;
@@ -23,9 +20,7 @@ final class CryptoWorker {
     private final Executor loop;
     private final ThreadPoolExecutor thread;
 
-    /**
-     * @param work what waits in the queue, such as "passwords"
-     */
+    /** {@code work} names what waits in the queue, such as "passwords". */
     CryptoWorker(String work, int places, Executor loop) {
         this.work = work;
         this.loop = loop;

@@ -33,9 +33,7 @@ public final class KnownRights {
     /** Group 1's state, in its own field to save a dozen map lookups per call. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
-    /**
-     * @param directory the newest keyspace directory that this node has seen
-     */
+    /** {@code directory} gives the newest keyspace directory that this node has seen. */
     KnownRights(Supplier<Directory> directory) {
         this.directory = directory;
     }
@@ -130,10 +128,7 @@ public final class KnownRights {
                 || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
     }
 
-    /**
-     * The keyspaces whose group on this node has not yet applied this version of the users and
-     * roles.
-     */
+    /** The keyspaces whose local group has not yet applied this version of the users and roles. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
                 .filter(

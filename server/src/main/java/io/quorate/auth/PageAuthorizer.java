@@ -21,17 +21,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Its
- * futures complete on the event loop with the user's name, or fail with {@link
- * CallFailedException}.
+ * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Futures
+ * complete on the event loop with the user's name or a {@link CallFailedException}.
  */
 public record PageAuthorizer(AccessControl node, Executor loop) {
 
-    /**
-     * A request for a page, and who makes it.
-     *
-     * @param secret a token or an API key
-     */
+    /** A request for a page, and who makes it. The secret is a token or an API key. */
     public record Request(String path, InetAddress address, Optional<String> secret) {
 
         /** Omits the secret, because this text may reach a log. */

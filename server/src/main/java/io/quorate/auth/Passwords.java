@@ -15,9 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/**
- * Hashes and checks passwords on a worker thread, and caches the results. Call on the event loop.
- */
+/** Hashes and checks passwords on a worker thread, and caches results. Call on the event loop. */
 public final class Passwords {
 
     /** The limit on queued password hashes: about 15 seconds of work. */
@@ -43,10 +41,7 @@ public final class Passwords {
      */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /**
-     * The HMACs of wrong attempts. Repeating a wrong attempt reveals nothing new, so it is not
-     * charged to the rate limit.
-     */
+    /** The HMACs of wrong attempts. A repeat reveals nothing, so the rate limit ignores it. */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /** The number of pending checks per client network. */

@@ -109,20 +109,14 @@ public final class Permit {
         return address;
     }
 
-    /**
-     * While authentication is on, adds the caller's identity to a command, so that the log entry
-     * records the user.
-     */
+    /** While authentication is on, adds the caller to a command, so the log records the user. */
     public Command bind(Command command) {
         return caller.isPresent() && known.newest(group).isEnabled()
                 ? new Command.By(caller.get(), purpose, command)
                 : command;
     }
 
-    /**
-     * Authorizes a read by the rights in the state that serves it, or by newer ones if this node
-     * knows them.
-     */
+    /** Authorizes a read by the serving state's rights, or by newer ones that this node knows. */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
     }
@@ -134,9 +128,8 @@ public final class Permit {
     }
 
     /**
-     * A guard that checks the right to read some keys again when the read is served.
-     *
-     * @param keys gives those keys for the keyspace's id, which is known only then
+     * A guard that checks the right to read some keys again when the read is served. {@code keys}
+     * gives those keys for the keyspace's id, which is known only then.
      */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {

@@ -127,9 +127,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read is part of a backup, which looks for a quorum keyspace's replica that has
-     * all data. The permission to make backups is enough for it, as a backup reveals all keys
-     * anyway.
+     * Whether this read is part of a backup, which looks for a quorum keyspace's replica with all
+     * data. The backup permission is enough for it, as a backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
@@ -147,9 +146,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether only the state machine may refuse a request. An exactly-once write may be the retry
-     * of a write that was applied while its user still had the right, so it must not be answered
-     * "not done" here.
+     * Whether only the state machine may refuse a request. An exactly-once write may retry one that
+     * was applied while its user had the right, so it must not be answered "not done" here.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

@@ -19,10 +19,8 @@ public final class RightsSync {
 
     public interface Listener {
         /**
-         * Called when the attempt to catch up ends.
-         *
-         * @param isCurrent whether this node now has every change of users and rights that was
-         *     committed before the request to catch up
+         * Called when the attempt to catch up ends. {@code isCurrent} says whether this node now
+         * has every change of users and rights committed before the attempt was requested.
          */
         void caughtUp(boolean isCurrent);
     }

@@ -25,9 +25,7 @@ final class Throttle {
     private final String what;
     private final LongSupplier clock;
 
-    /**
-     * @param what describes the attempts in the error message
-     */
+    /** {@code what} describes the attempts in the error message. */
     Throttle(String what, LongSupplier clock) {
         this.what = what;
         this.clock = clock;

@@ -89,9 +89,7 @@ public final class Tokens {
     /** The calls that wait for each token to be verified. Thousands may share one token. */
     private final Map<String, List<Waiter>> verifying = new HashMap<>();
 
-    /**
-     * The key pair that signs tokens. The worker thread generates it when it signs the first token.
-     */
+    /** The key pair that signs tokens. The worker thread generates it for the first token. */
     private volatile Optional<KeyPair> key = Optional.empty();
 
     Tokens(long clusterId, Executor loop, InstantSource clock, LongSupplier nanos) {
@@ -158,9 +156,7 @@ public final class Tokens {
         return verified.get(text);
     }
 
-    /**
-     * Parses a token without verifying it. Empty if the text is malformed or names another cluster.
-     */
+    /** Parses a token without verifying it. Empty if it is malformed or names another cluster. */
     Optional<Signed> parse(String text) {
         Expiry expiry = text.startsWith(PREFIX) ? Expiry.FIXED : Expiry.SLIDING;
         if (!text.startsWith(expiry.prefix) || text.length() > CHARACTERS_MAX)

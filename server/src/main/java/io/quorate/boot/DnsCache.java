@@ -10,9 +10,7 @@ final class DnsCache {
 
     private static final String NEGATIVE_TTL_PROPERTY = "networkaddress.cache.negative.ttl";
 
-    /**
-     * Cache DNS for one second: that limits lookups, and is far shorter than a member's restart.
-     */
+    /** Cache DNS for one second: that limits lookups, and is far shorter than a member restart. */
     private static final String TTL_SECONDS = "1";
 
     private DnsCache() {}

@@ -275,9 +275,7 @@ final class GroupHost {
 
     /**
      * Closes all stores; call it after the loop has ended. If one fails, the others close without a
-     * flush.
-     *
-     * @return false if a store's background task outlasts the timeout
+     * flush. Returns false if a store's background task outlasts the timeout.
      */
     boolean close(Duration timeout, Flush flush) throws IOException {
         closing.addAll(replicas.all());

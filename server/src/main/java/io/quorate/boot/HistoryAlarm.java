@@ -25,10 +25,7 @@ final class HistoryAlarm {
     private volatile boolean isRaised;
     private long checksSinceWarning = CHECKS_A_WARNING;
 
-    /**
-     * @param historyBytes the size of the history of all groups
-     * @param freeBytes the free space on the disk
-     */
+    /** Compares the size of all groups' history with the free space on the disk. */
     void check(long historyBytes, long freeBytes) {
         isRaised =
                 historyBytes >= HISTORY_BYTES_MIN

@@ -32,10 +32,7 @@ public record HostProcess(
                 Logging::linesSuppressed);
     }
 
-    /**
-     * The host process of a node embedded in another program, which has its own logging and may run
-     * more nodes.
-     */
+    /** The host of an embedded node: a program that has its own logging and may run more nodes. */
     public static HostProcess shared(NodeId node, Consumer<Throwable> fatal) {
         return new HostProcess(
                 fatal, MemoryBudget.ofEmbeddedNode(), node.name() + "-", () -> 0, () -> 0);

@@ -147,10 +147,7 @@ final class HostedGroup extends HostedReplica {
         return id.isFirst() || MembershipSync.isInSync(engine.status(), cluster);
     }
 
-    /**
-     * Transfers the group's leadership if this node leads. If that fails, the others hold an
-     * election.
-     */
+    /** Transfers leadership if this node leads. If that fails, the others hold an election. */
     CompletableFuture<Void> transferLeadership() {
         node.loop().post(id, new ReplicaInput.Drain());
         var finished = new CompletableFuture<Void>();

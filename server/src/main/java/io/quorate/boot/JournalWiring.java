@@ -29,9 +29,7 @@ final class JournalWiring implements JournalListener {
     /** The acknowledgements of one fsync, collected so that the event loop gets them together. */
     private SortedMap<GroupId, ReplicaInput> responses = new TreeMap<>();
 
-    /**
-     * @param fatal called if the journal fails; it must end the node
-     */
+    /** {@code fatal} is called if the journal fails, and must end the node. */
     JournalWiring(
             NodeLoop loop, DiskStatsTracker stats, NodeMetrics metrics, Consumer<Throwable> fatal) {
         this.loop = loop;

@@ -333,10 +333,7 @@ public final class Node implements AutoCloseable {
         return probes().readiness().thenApply(HealthProbe.Result.Yes.class::isInstance);
     }
 
-    /**
-     * Blocks the threads that serve the ports until {@code end} completes. Returns once they are
-     * blocked.
-     */
+    /** Blocks the threads that serve the ports until {@code end}. Returns once they are blocked. */
     void pauseUntil(CompletableFuture<?> end) {
         pause(threads.eventLoop(), end);
         http.ifPresent(server -> pause(server.thread(), end));
@@ -397,9 +394,7 @@ public final class Node implements AutoCloseable {
         close(timeout, Duration.ofMillis(DRAIN_MILLIS_MAX));
     }
 
-    /**
-     * @param drainTimeout how long clients may take to get their responses
-     */
+    /** {@code drainTimeout} is how long clients may take to get their responses. */
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
         stopBackgroundWork();
@@ -414,9 +409,7 @@ public final class Node implements AutoCloseable {
 
     /**
      * Stops like a killed process: no more responses or writes, and no leadership transfer. It
-     * leaves no thread and no open file.
-     *
-     * @param timeout as for {@link #close(Duration)}
+     * leaves no thread and no open file. The timeout is as for {@link #close(Duration)}.
      */
     void halt(Duration timeout) {
         stopTurns();

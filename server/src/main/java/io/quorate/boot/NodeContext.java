@@ -11,11 +11,7 @@ import io.quorate.replica.node.GroupReconciler;
 
 import java.util.function.Consumer;
 
-/**
- * The parts of a node that all its groups share.
- *
- * @param fatal called with unrecoverable failures
- */
+/** The parts of a node that all its groups share. {@code fatal} receives unrecoverable failures. */
 record NodeContext(
         KvdConfig config,
         ResourceBudgets budgets,

@@ -110,10 +110,7 @@ final class NodeHealth {
         return Optional.of("this node is catching up in " + String.join(", ", names));
     }
 
-    /**
-     * Whether this node can serve at least one keyspace that is stored outside group 1, the
-     * metadata group.
-     */
+    /** Whether this node can serve any keyspace stored outside group 1, the metadata group. */
     boolean servesOtherKeyspace() {
         if (scheduler.isRefusing() || whyNotReady().isPresent()) return false;
         return reconciler.directory().locations().stream()

@@ -36,9 +36,7 @@ public final class NodeSupervisor implements AutoCloseable {
      */
     private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
-    /**
-     * How long a stop waits for a snapshot task to end. Until then the data directory stays locked.
-     */
+    /** How long a stop waits for a snapshot task. Until then the data directory stays locked. */
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
     /**

@@ -18,10 +18,8 @@ final class ReadPool {
     private ReadPool() {}
 
     /**
-     * Starts the threads.
-     *
-     * @param isStopping whether the loop, which receives the responses, has ended or is about to
-     * @param fatal called with anything that a task throws; it must stop the node
+     * Starts the threads. {@code isStopping} tells whether the loop, which gets the responses, has
+     * ended or is about to. {@code fatal} gets whatever a task throws, and must stop the node.
      */
     static ExecutorService start(BooleanSupplier isStopping, Consumer<Throwable> fatal) {
         return Executors.newFixedThreadPool(

@@ -26,17 +26,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Refuses clients while the other members reject this node because it has lost its disk. Also
- * persists and logs whether those members have accepted this node's data directory. Runs on the
- * event loop.
+ * Refuses clients while the other members reject this node for having lost its disk. Also persists
+ * and logs whether they have accepted its data directory. Runs on the event loop.
  */
 final class ServingGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingGate.class);
 
-    /**
-     * The delay before retrying a failed write of whether the members accept this data directory.
-     */
+    /** The delay before retrying a failed write of the {@code JournalBinding} file. */
     static final long RETRY_SECONDS = 5;
 
     private final KvdConfig config;
@@ -79,10 +76,7 @@ final class ServingGate {
         return current instanceof DataDirStatus.Refused;
     }
 
-    /**
-     * Registers a group's watches, so that they are stopped if the other members refuse this node's
-     * data directory.
-     */
+    /** Registers a group's watches, to be stopped if peers refuse this node's data directory. */
     void register(WatchHub hub) {
         watches.add(hub);
         if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
@@ -148,8 +142,7 @@ final class ServingGate {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // Skip the warning about lost disks on a joining node: it joins a running cluster,
-                // whose members still have their data.
+                // No lost-disk warning on a joining node: the running members have their data.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

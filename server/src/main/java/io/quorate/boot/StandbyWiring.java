@@ -89,7 +89,6 @@ final class StandbyWiring implements StandbyHost {
         return restart;
     }
 
-    /** The outbox through which a consensus group sends messages to its peers. */
     Outbox outbox(GroupId id) {
         Outbox direct = peers.of(id);
         return new Outbox() {

@@ -29,12 +29,8 @@ public interface CallListener {
     }
 
     /**
-     * A call has ended.
-     *
-     * @param service its full name, or {@link #UNKNOWN}
-     * @param method its name, or {@link #UNKNOWN}
-     * @param code the gRPC status code
-     * @param nanos the time since its headers arrived
+     * A call has ended with this gRPC status code, {@code nanos} after its headers arrived. The
+     * service's full name and the method's name may each be {@link #UNKNOWN}.
      */
     void handled(String service, String method, Shape shape, String code, long nanos);
 
@@ -43,18 +39,10 @@ public interface CallListener {
         WRITE
     }
 
-    /**
-     * Operations of a pipeline were answered together.
-     *
-     * @param nanos the time since the first of them arrived
-     */
+    /** Pipelined operations were answered together, {@code nanos} after the first one arrived. */
     void pipelined(Kind kind, int operations, long nanos);
 
-    /**
-     * The state machine refused a client's command.
-     *
-     * @param reason the {@code ErrorReason} that the client gets
-     */
+    /** The state machine refused a command, with the {@code ErrorReason} that the client gets. */
     void commandRejected(String reason);
 
     /** A request without a credential was admitted while authentication is on. */
@@ -81,8 +69,6 @@ public interface CallListener {
         }
     }
 
-    /**
-     * Reports why a call was refused, if the status code passed to {@link #handled} does not tell.
-     */
+    /** Reports why a call was refused, if the status code given to {@link #handled} does not. */
     default void refused(Refusal reason) {}
 }

@@ -31,10 +31,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Translates failures, such as overload or a missing leader, to gRPC statuses with typed error
- * details.
- */
+/** Translates failures, such as overload or no leader, to gRPC statuses with typed details. */
 public final class GrpcErrors {
 
     /** How long a client should wait after it met a full queue or no leader, in milliseconds. */
@@ -49,10 +46,7 @@ public final class GrpcErrors {
     private final GroupId group;
     private final String ofGroup;
 
-    /**
-     * Creates the translator of failures to gRPC errors for group 1, the default group. It also
-     * serves calls that concern the whole node.
-     */
+    /** Translates failures to gRPC errors for group 1 (the default) and for node-wide calls. */
     public GrpcErrors(PeerDirectory directory) {
         this(directory, GroupId.FIRST);
     }
@@ -342,7 +336,6 @@ public final class GrpcErrors {
         return withDetail(status, detail.toBuilder().setReceipt(receipt.get()));
     }
 
-    /** An error with the same code and message, and another detail. */
     public static StatusRuntimeException withDetail(
             StatusRuntimeException error, ErrorDetail.Builder detail) {
         return status(error.getStatus().getCode(), error.getStatus().getDescription(), detail);
@@ -368,10 +361,7 @@ public final class GrpcErrors {
         }
     }
 
-    /**
-     * The {@code ErrorDetail} attached to an error of Quorate's API; an empty one for any other
-     * error.
-     */
+    /** The {@code ErrorDetail} of an error of Quorate's API; an empty one for any other error. */
     public static ErrorDetail detailOf(Throwable failure) {
         Status rpc = StatusProto.fromThrowable(failure);
         return rpc == null || rpc.getDetailsCount() == 0

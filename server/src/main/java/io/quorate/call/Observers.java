@@ -9,9 +9,7 @@ public final class Observers {
 
     private Observers() {}
 
-    /**
-     * An observer that ignores responses and completion, and passes failures to {@code onError}.
-     */
+    /** An observer that ignores responses and completion; failures go to {@code onError}. */
     public static StreamObserver<Void> ofFailure(Consumer<Throwable> onError) {
         return of(_ -> {}, onError);
     }

@@ -14,10 +14,7 @@ public final class Requests {
 
     private Requests() {}
 
-    /**
-     * Converts milliseconds to nanoseconds. A value that is too large becomes the largest possible
-     * one.
-     */
+    /** Converts milliseconds to nanoseconds, saturating on overflow. */
     public static long nanos(long millis) {
         return millis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
     }

@@ -137,9 +137,7 @@ public final class ResponseHeaders {
         return ofWrite(position, revision, Optional.empty());
     }
 
-    /**
-     * The response header for a write that changed nothing. The session token records it as a read.
-     */
+    /** The header for a write that changed nothing. The session token records it as a read. */
     public ResponseHeader ofNoChange(
             ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
         return ofCommand(position, revision, session, SessionTokenState::afterRead);
@@ -166,9 +164,7 @@ public final class ResponseHeaders {
                 .build();
     }
 
-    /**
-     * The header for a cross-group transaction, given the revision at which it ran in each group.
-     */
+    /** The header for a cross-group transaction, given its revision in each group. */
     public ResponseHeader ofMultiTxn(
             ReplicaPosition position,
             Map<GroupId, Floor> met,

@@ -31,10 +31,7 @@ import java.util.zip.CRC32C;
  */
 public final class SessionTokenState {
 
-    /**
-     * The largest token, in bytes. A token with entries for every possible group and for 16 quorum
-     * keyspaces is much smaller.
-     */
+    /** The largest token. One that covers every group and 16 quorum keyspaces is much smaller. */
     static final int BYTES_MAX = 64 << 10;
 
     /** The greatest number of quorum keyspaces in one token. */
@@ -155,9 +152,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * If the token is full, drops the entries of deleted groups, except that of the token's highest
-     * group number. A member that has not heard of that group can tell from it that its own list of
-     * keyspaces is out of date.
+     * If the token is full, drops the entries of deleted groups, but keeps the highest group
+     * number. A member that has not heard of that group then knows that its keyspace list is stale.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -187,10 +183,7 @@ public final class SessionTokenState {
         return GrpcErrors.invalid("the session token is damaged: " + why);
     }
 
-    /**
-     * The floor (minimum epoch and revision) that a read with these guarantees needs. An empty list
-     * means all guarantees.
-     */
+    /** The minimum epoch and revision for a read with these guarantees; an empty list means all. */
     public Floor requiredFloor(Collection<SessionGuarantee> guarantees) {
 
         long revision = 0;
@@ -289,10 +282,7 @@ public final class SessionTokenState {
         }
     }
 
-    /**
-     * Whether the session has used a consensus group or quorum keyspace whose group number is
-     * higher than {@code last}.
-     */
+    /** Whether the session has used a group or quorum keyspace numbered above {@code last}. */
     public boolean usesGroupAfter(GroupId last) {
         SessionFloors floors = floors();
         return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())

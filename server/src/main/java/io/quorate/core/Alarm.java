@@ -1,9 +1,8 @@
 package io.quorate.core;
 
 /**
- * Computes a state machine's next timer deadline: the earliest one that its parts request. Times
- * are nanoseconds on a monotonic clock with an arbitrary zero, so only their differences are
- * compared.
+ * Computes a state machine's next timer deadline: the earliest that its parts request. Times are
+ * monotonic nanoseconds with an arbitrary zero, so only their differences are compared.
  */
 public final class Alarm {
 

@@ -3,11 +3,8 @@ package io.quorate.core;
 import java.util.List;
 
 /**
- * A protocol as a pure state machine: each input makes one step, and the step returns the effects
- * that the driver must carry out, in order.
- *
- * @param <I> the type of its inputs
- * @param <E> the type of its effects
+ * A protocol as a pure state machine: each input {@code I} makes one step, and the step returns the
+ * effects {@code E} that the driver must carry out, in order.
  */
 public interface Machine<I, E> {
 

@@ -4,9 +4,8 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 
 /**
- * The name of a member, unique in its cluster and never used again after the member is removed.
- *
- * @param name 1 to 64 characters of {@code a-z A-Z 0-9 . _ -}
+ * The name of a member, unique in its cluster and never used again after the member is removed. It
+ * has 1 to 64 characters of {@code a-z A-Z 0-9 . _ -}.
  */
 public record NodeId(String name) implements Comparable<NodeId> {
 

@@ -25,10 +25,7 @@ public final class PeerBudgetShares {
         return new PeerBudgetShares(max, new TreeMap<>());
     }
 
-    /**
-     * Creates another group's shares of the same per-peer budgets, with nothing used yet. Any
-     * thread may call this.
-     */
+    /** Creates another group's unused shares of the same per-peer budgets. Any thread may call. */
     public PeerBudgetShares newShares() {
         return new PeerBudgetShares(max, ofNode);
     }

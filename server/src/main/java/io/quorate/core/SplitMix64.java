@@ -8,9 +8,7 @@ public final class SplitMix64 {
 
     private SplitMix64() {}
 
-    /**
-     * Hashes a number, so that consecutive inputs give scattered results. No two inputs collide.
-     */
+    /** Hashes a number, so that consecutive inputs scatter. No two inputs collide. */
     public static long mix(long number) {
         long mixed = (number ^ (number >>> 30)) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;

@@ -34,10 +34,8 @@ final class AddressChanges {
     private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A member's change of address.
-     *
-     * @param from the member's address in the log when it restarted. If the log has a different
-     *     address by now, the move is outdated
+     * A member's change of address. {@code from} was its address in the log when it restarted. If
+     * the log has a different address by now, the move is outdated.
      */
     private record Move(String from, String to) {}
 
@@ -59,8 +57,7 @@ final class AddressChanges {
     }
 
     /**
-     * If this node leads, periodically proposes a log entry with the members' new addresses that
-     * are not yet recorded.
+     * If this node leads, periodically proposes an entry with members' unrecorded new addresses.
      *
      * @param isThere whether a member was found at an address that all members can dial
      */
@@ -77,9 +74,8 @@ final class AddressChanges {
     }
 
     /**
-     * Forgets the address changes that are committed, and those of nodes that are no longer
-     * members. If a committed change were kept, it could undo a later change back to the old
-     * address.
+     * Forgets the address changes that are committed, and those of former members. If kept, a
+     * committed change could undo a later change back to the old address.
      */
     private void removeCommitted(Members committed) {
         moves.keySet().retainAll(committed.ids());

@@ -18,10 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Fetches the id of the cluster at an address. A node that joins a cluster needs its id before it
- * starts.
- */
+/** Fetches the id of the cluster at an address, which a joining node needs before it starts. */
 public final class ClusterIdFetcher {
 
     /** How long to wait for one address. */
@@ -40,8 +37,7 @@ public final class ClusterIdFetcher {
     public static long fetch(TlsDialler tls, List<String> addresses, EngineKind engine)
             throws IOException {
         var errors = new LinkedHashMap<String, String>();
-        // In TLS mode BOTH, try twice. If the first attempt shows that the port has no TLS, the
-        // second uses plain text.
+        // In TLS mode BOTH, a second attempt uses plain text if the port has no TLS.
         int attempts = tls.mode() == TlsMode.BOTH ? 2 : 1;
         for (String address : addresses) {
             for (int attempt = 0; attempt < attempts; attempt++) {

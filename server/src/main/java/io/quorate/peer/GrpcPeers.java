@@ -50,10 +50,7 @@ public final class GrpcPeers implements Outbox {
     /** How long the link to a removed member stays open, so that it learns of its removal. */
     private static final long REMOVED_LINK_SECONDS = 10;
 
-    /**
-     * The limit on links: one for every possible member, and as many again for nodes that this
-     * node's log does not name yet.
-     */
+    /** The most links: one per possible member, and as many again for nodes not yet in the log. */
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoop loop;
@@ -233,11 +230,7 @@ public final class GrpcPeers implements Outbox {
         linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
     }
 
-    /**
-     * Handles a peer that restarted at a new address.
-     *
-     * @param from its old address, as the membership in the peer's own log records it
-     */
+    /** Handles a peer that restarted at a new address. Its own log still has {@code from}. */
     void moved(NodeId peer, String from, String to) {
         Optional<PeerLink> link = linkTo(peer, to);
         if (link.isEmpty()) return;
@@ -245,9 +238,7 @@ public final class GrpcPeers implements Outbox {
         moves.onMoved(peer, from, to);
     }
 
-    /**
-     * Finds or makes the link to a peer that has advertised an address; empty if that is invalid.
-     */
+    /** Finds or makes the link to a peer; empty if the address that it advertised is invalid. */
     private Optional<PeerLink> linkTo(NodeId peer, String address) {
         if (!links.containsKey(peer) && links.size() < LINKS_MAX) link(peer, address);
         return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isValid(address));

@@ -37,9 +37,7 @@ final class PeerAddresses {
         cursor = all().indexOf(address);
     }
 
-    /**
-     * Remembers the address that the replicated log lists for the peer. Returns whether it changed.
-     */
+    /** Remembers the peer's address from the replicated log. Returns whether it changed. */
     boolean loggedAt(Address address) {
         if (logged.equals(Optional.of(address))) return false;
         logged = Optional.of(address);

@@ -30,11 +30,7 @@ public final class PeerCodec {
         throw new IllegalArgumentException("no codec for " + message.getClass());
     }
 
-    /**
-     * Decodes a message from protobuf.
-     *
-     * @throws MalformedMessage if it is forged, corrupt or of an unknown kind
-     */
+    /** Decodes a message from protobuf. Throws if it is forged, corrupt or of an unknown kind. */
     public PeerMessage decode(io.quorate.peer.v1.PeerMessage wire) throws MalformedMessage {
         if (wire.getGroup() <= 0) throw new MalformedMessage("group " + wire.getGroup());
         for (MessageKind<?> kind : kinds) {

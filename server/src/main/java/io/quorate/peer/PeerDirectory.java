@@ -28,10 +28,7 @@ public final class PeerDirectory {
         this(0, PeerListener.NO_OP);
     }
 
-    /**
-     * @param clusterId the cluster of the peers
-     * @param listener is notified of link events
-     */
+    /** Tracks the peers of this cluster, and notifies the listener of link events. */
     PeerDirectory(long clusterId, PeerListener listener) {
         this.clusterId = clusterId;
         this.listener = listener;
@@ -58,9 +55,7 @@ public final class PeerDirectory {
         incarnations.put(peer, incarnation);
     }
 
-    /**
-     * The random id of the peer's data directory; 0 if this node has not heard from the peer yet.
-     */
+    /** The random id of the peer's data directory; 0 until this node hears from the peer. */
     public long incarnation(NodeId peer) {
         return incarnations.getOrDefault(peer, 0L);
     }
@@ -79,9 +74,7 @@ public final class PeerDirectory {
         capacities.put(peer, StoreCapacity.of(hello));
     }
 
-    /**
-     * The highest cluster version that the peer supports; 0 if this node has not heard from it yet.
-     */
+    /** The highest cluster version that the peer supports; 0 if it has not been heard from yet. */
     public int clusterVersion(NodeId peer) {
         return clusterVersions.getOrDefault(peer, 0);
     }

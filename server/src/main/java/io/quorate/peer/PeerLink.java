@@ -286,10 +286,7 @@ final class PeerLink {
         else loop.execute(task);
     }
 
-    /**
-     * One stream to the peer, from its opening to its end. It handles all its events on the event
-     * loop.
-     */
+    /** One stream to the peer. It handles all its events on the event loop. */
     private final class Stream implements ClientResponseObserver<PeerFrame, PeerWelcome> {
 
         private final Address to;

@@ -114,9 +114,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             }
         }
 
-        /**
-         * Answers a ping, unless the peer is not reading, which keeps the buffered bytes bounded.
-         */
+        /** Answers a ping, unless the peer is not reading; this bounds the buffered bytes. */
         private void pong(NodeId peer, long ping) {
             if (!responses.isReady()) return;
             responses.onNext(handshake.pong(peer, ping));

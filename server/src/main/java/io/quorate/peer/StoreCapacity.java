@@ -4,10 +4,8 @@ import io.quorate.core.NodeId;
 import io.quorate.peer.v1.Hello;
 
 /**
- * How many groups and rings a node can hold. Each has a store.
- *
- * @param stores the number of stores, including group 1's
- * @param limitedBy the resource that runs out first
+ * How many groups and rings a node can hold, including group 1. Each has a store. {@code limitedBy}
+ * is the resource that runs out first.
  */
 public record StoreCapacity(int stores, Hello.Resource limitedBy) {
 

@@ -88,7 +88,7 @@ final class AdmissionControl {
         return whyNotLead();
     }
 
-    /** Refuses requests at a leader whose own state is corrupt; empty for any other node. */
+    /** The failure for requests if this node leads and its state is corrupt; otherwise empty. */
     private Optional<Failure> whyNotLead() {
         boolean mayLead = corruptionChecker.isHealthy() || !engineView.leads();
         return mayLead ? Optional.empty() : Optional.of(new Failure.StateCorrupt());

@@ -56,10 +56,8 @@ final class Applier {
     }
 
     /**
-     * Stops applying and drops the queued entries. The log delivers them again once a snapshot has
-     * replaced the state.
-     *
-     * @return false if applying had already stopped
+     * Stops applying and drops the queued entries, which the log delivers again once a snapshot has
+     * replaced the state. Returns false if applying had already stopped.
      */
     boolean abandon() {
         boolean isFirstTime = !isAbandoned;
@@ -105,11 +103,7 @@ final class Applier {
         if (!delay.arm(alarm)) alarm.after(hasTime() ? STALL_NANOS : 0);
     }
 
-    /**
-     * Applies one batch of the waiting entries, as much as the state takes at once.
-     *
-     * @return how many entries were applied, or empty if the store is stalled
-     */
+    /** Applies a batch of waiting entries. Returns how many, or empty if the store is stalled. */
     Optional<Integer> applyBatch(long nowNanos, BiConsumer<Entry, Outcome> onApplied) {
         List<Entry> batch = nextBatch();
         Optional<List<Outcome>> outcomes = state.apply(batch);

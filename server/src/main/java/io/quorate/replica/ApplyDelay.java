@@ -31,9 +31,7 @@ final class ApplyDelay {
     private long bytesLeft;
     private long endNanos;
 
-    /**
-     * @param isStateNeeded whether anything waits for committed entries to be applied
-     */
+    /** {@code isStateNeeded} says whether anything waits for committed entries to be applied. */
     ApplyDelay(BooleanSupplier isStateNeeded) {
         this.isStateNeeded = isStateNeeded;
     }

@@ -15,9 +15,7 @@ final class DurableCommit {
     private long lastTicket;
     private long durableTicket;
 
-    /**
-     * @param recovered the commit index with which the engine has started
-     */
+    /** {@code recovered} is the commit index with which the engine started. */
     DurableCommit(long recovered) {
         index = recovered;
     }

@@ -51,9 +51,8 @@ final class FullDiskPolicy {
     }
 
     /**
-     * Why a full disk refuses a command; empty if it does not.
-     *
-     * @param inFlight the number of writes that are proposed and not applied, without keep-alives
+     * Why a full disk refuses a command; empty if it does not. {@code inFlight} counts the proposed
+     * but unapplied writes, except keep-alives.
      */
     Optional<Failure> whyNot(Bytes command, int inFlight) {
         Command decoded = CommandCodec.decode(command);
@@ -114,12 +113,10 @@ final class FullDiskPolicy {
                     Command.KeepAliveLease _,
                     Command.LeaseTimeToLive _ ->
                     Need.ROW;
-            // Let permission updates through on a full disk: later commands are checked against
-            // them.
+            // Allow permission updates on a full disk: later commands are checked against them.
             case Command.SetRights _ -> Need.NOTHING;
             case Command.ChangeAccounts _ -> Need.ROW;
-            // Let a prepared transaction finish, or its locks would block the deletes that free
-            // space.
+            // Let a prepared transaction finish, or its locks would block deletes that free space.
             case Command.Decide decide ->
                     decide.decision() instanceof Decision.Commit ? Need.HISTORY : Need.NOTHING;
             case Command.Finish _ -> Need.HISTORY;

@@ -120,10 +120,8 @@ final class HealthReports implements Timed {
     }
 
     /**
-     * Updates this member's health. Returns the set of unhealthy members for the engine, if it has
-     * changed.
-     *
-     * @param mustNotLead whether it would be unsafe for this member to campaign
+     * Updates this member's health, and returns the unhealthy members if they have changed. {@code
+     * mustNotLead} says that it would be unsafe for this member to campaign.
      */
     Optional<Input.Unhealthy> update(long nowNanos, ReplicaHealth health, boolean mustNotLead) {
         if (health != own) {

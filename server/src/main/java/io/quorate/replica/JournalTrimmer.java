@@ -71,10 +71,7 @@ final class JournalTrimmer {
             flushUpTo(entry.index());
     }
 
-    /**
-     * Flushes the store and releases this group's old log entries, which keep segments of the
-     * shared journal from being deleted.
-     */
+    /** Flushes the store, and releases this group's old entries that pin journal segments. */
     void trimBacklog(SegmentBacklog backlog) {
         tail.overtaken(backlog, receivers.snapshotBytes());
         lastOfBacklog = backlog.indexBehind(0);
@@ -170,9 +167,7 @@ final class JournalTrimmer {
         private long total;
         private long markedTotal;
 
-        /**
-         * The index up to which log entries are too old to keep for lagging members; 0 if unknown.
-         */
+        /** Entries up to this index are too old to keep for lagging members; 0 if unknown. */
         private long droppedIndex;
 
         /** The last log index that is too old to keep, even for a member that gets a snapshot. */
@@ -184,9 +179,8 @@ final class JournalTrimmer {
 
         /**
          * Counts an applied entry, and advances the indexes up to which the log may be trimmed.
-         *
-         * @param snapshotBytes the size of the snapshot being sent; at least this many bytes of log
-         *     are kept for its receiver
+         * Keeps at least {@code snapshotBytes} of log, the size of the snapshot being sent, for its
+         * receiver.
          */
         void applied(Entry entry, long snapshotBytes) {
             total += entry.bytes();

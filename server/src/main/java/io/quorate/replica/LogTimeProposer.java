@@ -93,10 +93,7 @@ final class LogTimeProposer {
         return Optional.of(timestamp(nowNanos));
     }
 
-    /**
-     * Records that the timestamp command from {@link #due} is no longer in flight: it was applied,
-     * or its outcome is unknown.
-     */
+    /** Records that the command from {@link #due} was applied, or that its outcome is unknown. */
     void finished() {
         isInFlight = false;
     }

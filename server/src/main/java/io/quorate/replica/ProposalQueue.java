@@ -109,9 +109,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Adds one of the replica's own commands.
-     *
-     * @param onDone called when the command is applied or its outcome is unknown
+     * Adds one of the replica's own commands. Calls {@code onDone} when the command is applied or
+     * its outcome is unknown.
      */
     void enqueue(Bytes command, Runnable onDone) {
         enqueue(internal(command, onDone));

@@ -217,10 +217,7 @@ public final class Replica implements GroupReplica {
         return timedOutTerm;
     }
 
-    /**
-     * Excludes a pause of this process from the time that counts toward lease expiry, because no
-     * client could renew a lease during the pause.
-     */
+    /** Excludes a process pause from lease expiry, since no client could renew a lease in it. */
     @Override
     public void wasPaused() {
         logTime.skipPause();
@@ -293,9 +290,8 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Runs one turn. The replica handles all inputs in order, and gives the turn's proposals and
-     * reads to the engine together. Then it carries out the engine's effects, applies committed
-     * entries and responds to their callers.
+     * Runs one turn: handles all inputs in order, and gives the engine the turn's proposals and
+     * reads together. Then carries out its effects, applies committed entries and responds.
      */
     @Override
     public void turn(long now, Queue<ReplicaInput> inputs) {
@@ -334,9 +330,7 @@ public final class Replica implements GroupReplica {
         ports.outbox().flush();
     }
 
-    /**
-     * If the membership has changed, tells the outbox, so that it connects to the current members.
-     */
+    /** Tells the outbox of a changed membership, so that it connects to the current members. */
     private void connect() {
         Members now = engineView.members();
         if (now.equals(connected)) return;
@@ -585,7 +579,6 @@ public final class Replica implements GroupReplica {
         isCommitAwaited |= CommandCodec.isAwaitedByOtherGroups(entry.payload());
     }
 
-    /** The replica's callbacks for the snapshot coordinator. */
     private final class SnapshotActions implements SnapshotCoordinator.Owner {
 
         @Override
@@ -679,7 +672,6 @@ public final class Replica implements GroupReplica {
         }
     }
 
-    /** The replica's callbacks for the corruption checker. */
     private final class CorruptionActions implements CorruptionChecker.Owner {
 
         @Override
@@ -707,10 +699,7 @@ public final class Replica implements GroupReplica {
             return snapshots.isReceiving();
         }
 
-        /**
-         * Stops serving from the state machine, whose data seems corrupt, until that data is
-         * replaced or found intact.
-         */
+        /** Stops serving from the seemingly corrupt state until it is replaced or found intact. */
         @Override
         public void quarantined() {
 

@@ -33,10 +33,7 @@ final class RightsProposer {
         newest = ofFirstGroup;
     }
 
-    /**
-     * On the leader, queues a command that copies group 1's users and roles into this group, if
-     * this group's copy is outdated.
-     */
+    /** On the leader, queues a copy of group 1's users and roles if this group's is outdated. */
     void proposeIfDue(ProposalQueue writes) {
         long version = newest.version();
         long round = engineView.round();

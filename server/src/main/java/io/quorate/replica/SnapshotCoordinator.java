@@ -66,10 +66,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /**
-     * The members whose snapshot waits for a transfer slot, or is withheld because the replicas
-     * have diverged.
-     */
+    /** The members whose snapshot awaits a transfer slot, or is withheld as replicas diverged. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
     /** The members denied a snapshot due to divergence, so that each denial is logged once. */
@@ -78,9 +75,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private long nowNanos;
     private long tickedNanos;
 
-    /**
-     * @param engine supplies the replication progress of the other members
-     */
+    /** The engine supplies the replication progress of the other members. */
     SnapshotCoordinator(
             SnapshotPort port,
             SnapshotLimits limits,

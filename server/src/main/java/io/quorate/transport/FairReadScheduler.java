@@ -19,10 +19,7 @@ import java.util.function.LongSupplier;
  */
 public final class FairReadScheduler {
 
-    /**
-     * The time that one pass of the event loop may spend reading from clients. It grows if passes
-     * are slow for other reasons.
-     */
+    /** The time a loop pass may spend reading from clients. Grows if other work slows passes. */
     private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The most time that one pass of the event loop may spend reading from clients. */
@@ -35,9 +32,7 @@ public final class FairReadScheduler {
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
-    /**
-     * The most buffers, of up to 64 KiB each, to read from a waiting client when its turn comes.
-     */
+    /** The most buffers, of up to 64 KiB each, to read from a waiting client in its turn. */
     private static final int BUFFERS_MAX = 16;
 
     private final EventLoop loop;
@@ -48,9 +43,7 @@ public final class FairReadScheduler {
     private long spentNanos;
     private boolean isEndScheduled;
 
-    /**
-     * @param clock monotonic, in nanoseconds
-     */
+    /** The clock must be monotonic, in nanoseconds. */
     public FairReadScheduler(EventLoop loop, LongSupplier clock) {
         this.loop = loop;
         this.clock = clock;
@@ -87,10 +80,7 @@ public final class FairReadScheduler {
     /** Controls when one connection is read. */
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
-        /**
-         * Allocates read buffers. A read normally fills one, or several if the connection had to
-         * wait.
-         */
+        /** Allocates read buffers. A read fills one, or several if the connection had to wait. */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 
         private ChannelConfig connection;

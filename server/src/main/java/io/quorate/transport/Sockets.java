@@ -23,10 +23,7 @@ import io.quorate.wire.Address;
 
 import java.util.Optional;
 
-/**
- * Uses epoll's sockets where they are available, and NIO's otherwise. They must be of the same kind
- * as the event loop.
- */
+/** Uses epoll sockets if available, else NIO. They must be of the same kind as the event loop. */
 public final class Sockets {
 
     /** How long sent bytes may stay unacknowledged before a peer's connection counts as broken. */
@@ -55,9 +52,7 @@ public final class Sockets {
 
     /**
      * A builder for a channel to a node. Each new connection uses the then current certificates.
-     *
-     * @param node the node that the remote certificate must name; if empty, any node of this
-     *     cluster
+     * The remote certificate must name {@code node} or, if that is empty, any node of this cluster.
      */
     public static NettyChannelBuilder channelTo(
             EventLoopGroup loop, Address address, TlsDialler tls, Optional<NodeId> node) {

@@ -3,15 +3,11 @@ package io.quorate.verify;
 import java.util.List;
 
 /**
- * A behavior that a correct store never shows.
- *
- * @param name the name of this kind of anomaly
- * @param explanation why it is an anomaly, as human-readable lines
- * @param operations the operations that together show it
+ * A behavior that a correct store never shows: the name of its kind, human-readable lines on why it
+ * is an anomaly, and the operations that together show it.
  */
 public record Anomaly(String name, String explanation, List<Operation> operations) {
 
-    /** Copies the list. */
     public Anomaly {
         operations = List.copyOf(operations);
     }

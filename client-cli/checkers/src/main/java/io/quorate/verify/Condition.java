@@ -6,11 +6,7 @@ public sealed interface Condition {
     /** The key does not exist. */
     record IsAbsent() implements Condition {}
 
-    /**
-     * The key was last changed at this revision.
-     *
-     * @param modRevision from 1
-     */
+    /** The key was last changed at this revision, which is at least 1. */
     record HasRevision(long modRevision) implements Condition {}
 
     /** The key holds this value. */

@@ -6,11 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/**
- * The operations of all clients and their responses, in the order in which they began. Immutable.
- *
- * @param operations ordered by {@code invoked}; the ids may have gaps
- */
+/** All clients' operations and responses, in order of invocation. Ids may have gaps. Immutable. */
 public record History(List<Operation> operations) {
 
     /**

@@ -55,10 +55,7 @@ public final class HistoryRecorder {
         operations.set(id, operations.get(id).ended(events++, nowNanos, outcome));
     }
 
-    /**
-     * Returns the next event number of the history, for an event that is not an operation, such as
-     * the merging of two sessions.
-     */
+    /** The next event number, for an event that is not an operation, such as a session merge. */
     public synchronized long mark() {
         return events++;
     }

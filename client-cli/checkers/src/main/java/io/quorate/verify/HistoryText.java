@@ -34,11 +34,7 @@ public final class HistoryText {
 
     private HistoryText() {}
 
-    /**
-     * Writes a history.
-     *
-     * @throws UncheckedIOException if the target fails
-     */
+    /** Writes a history. Throws {@code UncheckedIOException} if the target fails. */
     public static void write(History history, Appendable target) {
         try {
             target.append(FORMAT).append('\n');

@@ -36,12 +36,7 @@ public sealed interface Invocation {
     /** Reads a counter. */
     record ReadCounter(String key, Level level) implements Invocation {}
 
-    /**
-     * Reads the key-value pairs of a range at one moment.
-     *
-     * @param start the first key
-     * @param end the exclusive end of the range; empty for no end
-     */
+    /** Reads a range's keys and values at one moment. The end is exclusive; empty for no end. */
     record Range(String start, String end, Level level) implements Invocation {}
 
     /** Does all steps in order, as one operation. A step is never a transaction. */

@@ -32,9 +32,7 @@ public record Operation(
     /** The position and timestamp of an event that has not happened. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /**
-     * Checks that the operation began before it ended, and that an unknown operation has no end.
-     */
+    /** Checks that the operation began before it ended, and that an unknown one has no end. */
     public Operation {
         if (completed <= invoked) {
             throw new IllegalArgumentException("operation " + id + " ended before it began");

@@ -11,11 +11,7 @@ public sealed interface Response {
     /** The condition of a conditional put did not hold, so nothing was stored. */
     record NotStored() implements Response {}
 
-    /**
-     * A key was found.
-     *
-     * @param modRevision the revision of its last change; 0 if the store did not say
-     */
+    /** A key was found, with the revision of its last change; 0 if the store did not say. */
     record Found(String value, long modRevision) implements Response {}
 
     /** The key does not exist. */
@@ -48,7 +44,6 @@ public sealed interface Response {
     /** One reply for each step of a transaction. */
     record Each(List<Response> steps) implements Response {
 
-        /** Copies the list. */
         public Each {
             steps = List.copyOf(steps);
         }

@@ -4,16 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * The result of a checker. Only {@link Holds} is good: an undecided check counts as a failure, too.
- */
+/** A checker's result. Only {@link Holds} is good: an undecided check is a failure too. */
 public sealed interface Verdict {
 
-    /**
-     * The property holds.
-     *
-     * @param checked how many operations the checker checked; a check of nothing holds, too
-     */
+    /** The property holds for the {@code checked} operations. A check of nothing holds, too. */
     record Holds(long checked) implements Verdict {}
 
     /** The property does not hold. */

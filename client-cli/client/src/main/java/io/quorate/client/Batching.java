@@ -1,9 +1,6 @@
 package io.quorate.client;
 
-/**
- * Whether a client batches its puts, deletes, transactions and gets. This affects only their speed,
- * not their meaning.
- */
+/** Whether a client batches puts, deletes, transactions and gets. This affects only speed. */
 public enum Batching {
     /**
      * Sends each call by itself while few are outstanding, which is fastest. Otherwise sends

@@ -17,9 +17,7 @@ import java.util.function.Consumer;
  */
 final class CacheFeed {
 
-    /**
-     * How many times per staleness bound the cache confirms with the cluster that it is up to date.
-     */
+    /** How many times per staleness bound the cache asks the cluster whether it is up to date. */
     private static final int RENEWALS_PER_BOUND = 3;
 
     /** The longest pause before the cache retries a failed check that it is still up to date. */
@@ -97,10 +95,7 @@ final class CacheFeed {
                 failure -> ifLatest(number, () -> renewAfter(retryNanos)));
     }
 
-    /**
-     * Runs a step of the cache's lease renewal on the event loop, unless a later renewal has
-     * superseded that one.
-     */
+    /** Runs a step of a cache lease renewal on the event loop, unless a later renewal has begun. */
     private void ifLatest(long number, Runnable step) {
         client.execute(
                 () -> {
@@ -108,10 +103,7 @@ final class CacheFeed {
                 });
     }
 
-    /**
-     * Schedules the next check that the cache is fresh. It supersedes any check that is scheduled
-     * or in flight.
-     */
+    /** Schedules the next freshness check, superseding any that is scheduled or in flight. */
     private void renewAfter(long nanos) {
         long number = ++lastRenewal;
         client.schedule(nanos, () -> ifLatest(number, this::renew));

@@ -14,10 +14,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
-/**
- * A copy of the keys with a prefix, at one revision. The event loop changes it, and any thread
- * reads it.
- */
+/** A copy of a prefix's keys at one revision. The event loop changes it; any thread reads it. */
 final class CachedKeys {
 
     /** The estimated heap overhead of a cached entry, beyond its key and value bytes. */
@@ -128,9 +125,7 @@ final class CachedKeys {
         change(() -> lease.ifPresent(its -> its.renew(sent, revision)));
     }
 
-    /**
-     * How long the cached keys have lagged behind the cluster's revision. Runs on the event loop.
-     */
+    /** How long the cache has lagged behind the cluster's revision. Runs on the event loop. */
     long lagNanos() {
         return lease.map(its -> its.lagNanos(now())).orElse(0L);
     }
@@ -155,9 +150,7 @@ final class CachedKeys {
         return read(() -> new GetResult(header, Optional.ofNullable(keys.get(key))));
     }
 
-    /**
-     * @param query must be sorted by key, and have no revision filters
-     */
+    /** The query must be sorted by key, and have no revision filters. */
     Optional<RangeResult> range(RangeQuery query) {
         return read(() -> collect(query));
     }

@@ -69,7 +69,6 @@ final class CallFutures {
         var unused = future.whenComplete(next);
     }
 
-    /** Calls one of two functions when a future has ended. */
     static <T> void then(
             CompletableFuture<T> future, Consumer<T> succeeded, Consumer<Throwable> failed) {
         then(
@@ -98,9 +97,7 @@ final class CallFutures {
         return future;
     }
 
-    /**
-     * Makes and begins a call that completes a future. If the request is invalid, the future fails.
-     */
+    /** Starts a call that completes a future. If the request is invalid, the future fails. */
     static <T> CallFuture<T> start(Function<Completion<T>, LoopTask> call) {
         var future = new CallFuture<T>();
         try {
@@ -141,9 +138,7 @@ final class CallFutures {
             call.ifPresent(LoopTask::cancelFromOutside);
         }
 
-        /**
-         * Cancels the future and its call. The outcome of a write is then unknown to the caller.
-         */
+        /** Cancels the future and its call. A write's outcome is then unknown to the caller. */
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
             boolean cancelled = super.cancel(mayInterruptIfRunning);

@@ -3,10 +3,8 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * How a membership change, or stopping some members, would affect the keyspaces. The check takes no
- * lock, so the result may soon be outdated.
- *
- * @param impacts one for each consensus group and quorum keyspace, ascending by group number
+ * How a membership change, or stopping some members, would affect each consensus group and quorum
+ * keyspace, by ascending number. The check takes no lock, so the result may soon be stale.
  */
 public record CheckResult(Header header, List<Impact> impacts) implements CallResult {
 

@@ -29,7 +29,6 @@ public abstract sealed class ClientMetrics permits MicrometerMetrics, ClientMetr
     /** Counts the loss of a lease that the client renewed, with any lock or leadership on it. */
     void leaseLost() {}
 
-    /** Counts a cache hit or miss. */
     void cacheRead(boolean isHit) {}
 
     /** Counts each time that a cache starts loading all of its keys. */

@@ -53,19 +53,14 @@ public final class ClusterChanges {
     }
 
     /**
-     * Returns a variant whose membership changes are made even if a keyspace with its own group or
-     * ring would lose its quorum. Without this, the leader refuses such a change with {@code
-     * WOULD_LOSE_QUORUM}.
+     * A variant that changes the membership even if a keyspace with its own group or ring would
+     * lose its quorum. Otherwise the leader refuses such a change with {@code WOULD_LOSE_QUORUM}.
      */
     public ClusterChanges forced() {
         return new ClusterChanges(client, Mode.FORCED);
     }
 
-    /**
-     * Adds voters.
-     *
-     * @param addresses each new id, and host:port where its peers reach it
-     */
+    /** Adds voters, given each new id and the host:port where its peers reach it. */
     public CompletableFuture<ChangeResult> addVoters(Map<String, String> addresses) {
         return add(addition(addresses));
     }
@@ -120,10 +115,8 @@ public final class ClusterChanges {
     }
 
     /**
-     * Gives members new peer addresses, as one change. Older releases do not support this. Client
-     * addresses are not changed here: each member announces its own.
-     *
-     * @param addresses each member's id, and host:port where its peers reach it from now on
+     * Gives members new peer addresses (host:port, by member id), as one change. Older releases do
+     * not support this. Client addresses are not changed here: each member announces its own.
      */
     public CompletableFuture<ChangeResult> update(Map<String, String> addresses) {
         var request = UpdateMembersRequest.newBuilder();

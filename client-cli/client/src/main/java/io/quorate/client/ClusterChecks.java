@@ -26,10 +26,7 @@ public final class ClusterChecks {
         this.calls = client.inGroup(Groups.FIRST).calls;
     }
 
-    /**
-     * Checks whether every keyspace would stay available if these members all stopped now. The
-     * check also works without a majority.
-     */
+    /** Checks whether all keyspaces stay available if these members stop now. Needs no majority. */
     public CompletableFuture<CheckResult> stop(Collection<String> ids) {
         var request = CheckStopRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
         var method = ClusterGrpc.getCheckStopMethod();

@@ -1,8 +1,4 @@
 package io.quorate.client;
 
-/**
- * The result of a compaction.
- *
- * @param compactedRevision the oldest revision that can still be read
- */
+/** The result of a compaction. {@code compactedRevision} is the oldest still readable revision. */
 public record CompactResult(Header header, long compactedRevision) implements CallResult {}

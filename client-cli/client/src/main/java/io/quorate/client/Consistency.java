@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/**
- * How fresh the response to a read must be. A server that cannot meet the level refuses the read.
- */
+/** How fresh a read's response must be. A server that cannot meet the level refuses the read. */
 public sealed interface Consistency {
 
     /** The latest value: the read sees every write acknowledged before it began. */
@@ -18,10 +16,8 @@ public sealed interface Consistency {
     Consistency EVENTUAL = new Eventual();
 
     /**
-     * The state exactly as it was at a revision. Any member can answer. The server refuses a
-     * revision that does not exist yet.
-     *
-     * @param revision at least 1
+     * The state exactly as it was at a revision, which must be at least 1. Any member can answer.
+     * The server refuses a revision that does not exist yet.
      */
     static Consistency atRevision(long revision) {
         return new AtRevision(revision);

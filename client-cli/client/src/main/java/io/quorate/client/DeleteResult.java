@@ -1,10 +1,6 @@
 package io.quorate.client;
 
-/**
- * The result of a delete.
- *
- * @param count how many keys existed and were removed
- */
+/** The result of a delete: {@code count} keys existed and were removed. */
 public record DeleteResult(Header header, long count) implements CallResult {
 
     /** Whether at least one key existed. */

@@ -23,10 +23,8 @@ public final class Elections {
     }
 
     /**
-     * A copy with another time to live.
-     *
-     * @param longest how long a leader that has crashed or is cut off keeps its leadership; at
-     *     least 1 second
+     * A copy with another time to live, of at least 1 second: how long a leader that has crashed or
+     * is cut off keeps its leadership.
      */
     public Elections withTtl(Duration longest) {
         return new Elections(client, longest);

@@ -2,9 +2,5 @@ package io.quorate.client;
 
 import java.util.List;
 
-/**
- * The groups that one member holds.
- *
- * @param groups ascending by number
- */
+/** The groups that one member holds, ascending by number. */
 public record GroupList(Header header, List<GroupStatus> groups) implements CallResult {}

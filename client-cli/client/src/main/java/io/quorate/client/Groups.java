@@ -49,11 +49,7 @@ public final class Groups {
         return client.calls.request(CallKind.LOCAL_READ, method, request, Groups::all).await();
     }
 
-    /**
-     * Lists the groups as one member knows them.
-     *
-     * @param address host:port of its client listener
-     */
+    /** Lists the groups as one member knows them. The address is its client host:port. */
     public CompletableFuture<GroupList> listAsync(String address) {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();

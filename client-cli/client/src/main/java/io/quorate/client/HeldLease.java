@@ -43,10 +43,7 @@ public final class HeldLease implements AutoCloseable {
         return lost.orElseThrow();
     }
 
-    /**
-     * Ends the lease, and removes the attached keys. If that fails, the lease ends by itself when
-     * its time to live is over.
-     */
+    /** Ends the lease, and removes its keys. If that fails, the lease still expires at its TTL. */
     public CompletableFuture<Void> release() {
         return client.userFuture(lease.release());
     }

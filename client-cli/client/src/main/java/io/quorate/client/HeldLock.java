@@ -26,10 +26,7 @@ public final class HeldLock implements AutoCloseable {
         return name;
     }
 
-    /**
-     * The proof that this client holds the lock, for {@link RequestOptions#withFence} and for other
-     * systems.
-     */
+    /** The proof of holding the lock, for {@link RequestOptions#withFence} and other systems. */
     public Fence fence() {
         return fence;
     }
@@ -44,9 +41,7 @@ public final class HeldLock implements AutoCloseable {
         return lease.isHeld();
     }
 
-    /**
-     * Completes with the reason when the lock is no longer certainly held, unless it was released.
-     */
+    /** Completes with the reason once the lock may have been lost, unless it was released. */
     public CompletableFuture<KvException> lost() {
         return lease.lost();
     }

@@ -8,10 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An address of a listener.
- *
- * @param host a name, or an IP address; an IPv6 address stands in brackets
- * @param port 1 to 65,535
+ * An address of a listener. The host is a name or an IP address, in brackets for IPv6. The port is
+ * 1 to 65,535.
  */
 public record HostPort(String host, int port) {
 
@@ -25,11 +23,7 @@ public record HostPort(String host, int port) {
         return new HostPort(text.substring(0, text.lastIndexOf(':')), address.port());
     }
 
-    /**
-     * The addresses in a list of strings, each of which may hold several with commas between them.
-     *
-     * @throws IllegalArgumentException if one of them is not an address
-     */
+    /** Splits comma-separated addresses. Throws {@code IllegalArgumentException} for a bad one. */
     static List<String> checked(List<String> addresses) {
         List<String> each =
                 addresses.stream()

@@ -8,10 +8,7 @@ public sealed interface KeyChange {
     /** The key. */
     Bytes key();
 
-    /**
-     * The version that the change replaced; empty if the key did not exist or the query did not ask
-     * for it.
-     */
+    /** The version that the change replaced; empty if there was none or the query did not ask. */
     Optional<KeyValue> previous();
 
     /** The key was put. */

@@ -10,10 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * Caches the causal context of the last response for each key that a session has used recently.
- * Thread-safe.
- */
+/** Caches the last response's causal context for each key a session used recently. Thread-safe. */
 final class KeyContextCache {
 
     /** The most keys whose contexts are cached. The next put of an evicted key adds a sibling. */
@@ -74,10 +71,8 @@ final class KeyContextCache {
     }
 
     /**
-     * Wraps a call's completion, so that the response's causal context is cached before the caller
-     * gets the result.
-     *
-     * @param group returns the keyspace's current group, if known; called on the event loop
+     * Wraps a completion, so that the response's causal context is cached before the caller gets
+     * the result. {@code group}, called on the event loop, gives the keyspace's group if known.
      */
     <T extends CallResult> Completion<T> recording(
             String keyspace, Bytes key, Supplier<Optional<Integer>> group, Completion<T> caller) {

@@ -4,10 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When a key expires, unless it is put again: with a lease, or after a time to live.
- *
- * @param lease the key expires with this lease; 0: with none
- * @param ttlMs the key expires after this many milliseconds; 0: never
+ * When a key expires, unless it is put again: with a lease, or after a time to live. In either
+ * field, 0 means none.
  */
 record KeyExpiry(long lease, long ttlMs) {
 

@@ -6,12 +6,7 @@ public sealed interface Keys {
     /** One key, whether it exists or not. */
     record One(Bytes key) implements Keys {}
 
-    /**
-     * The keys of a half-open range.
-     *
-     * @param start the first key; empty: no lower bound
-     * @param end the first key after the range; empty: no upper bound
-     */
+    /** The keys from {@code start} up to but excluding {@code end}. An empty bound is no bound. */
     record Range(Bytes start, Bytes end) implements Keys {}
 
     /** One key. */

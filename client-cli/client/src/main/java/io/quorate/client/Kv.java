@@ -36,18 +36,10 @@ public sealed interface Kv permits KvClient, Session {
     /** Stores a value under a key. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value);
 
-    /**
-     * Stores a value under a key, which the cluster removes when a lease ends.
-     *
-     * @param lease the id of a granted lease; 0: none
-     */
+    /** Stores a value under a key that is removed when a granted lease ends; lease 0 means none. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, long lease);
 
-    /**
-     * Stores a value under a key, which the cluster removes after a time unless it is put again.
-     *
-     * @param ttl 1 second to 30 days
-     */
+    /** Puts a key that expires after {@code ttl} (1 second to 30 days) unless it is put again. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl);
 
     /**
@@ -128,8 +120,7 @@ public sealed interface Kv permits KvClient, Session {
     }
 
     /**
-     * Reads all values of a key, or the elements of a set. Only in a quorum keyspace can there be
-     * more than one.
+     * Reads all values of a key, or the elements of a set. Only a quorum keyspace can have several.
      *
      * @throws KvException if the read failed
      */
@@ -177,10 +168,7 @@ public sealed interface Kv permits KvClient, Session {
      */
     DeleteResult delete(Bytes key, KeyContext seen);
 
-    /**
-     * Deletes from a key in a quorum keyspace the values that the causal context {@code seen}
-     * covers.
-     */
+    /** In a quorum keyspace, deletes a key's values that the causal context {@code seen} covers. */
     CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen);
 
     /**

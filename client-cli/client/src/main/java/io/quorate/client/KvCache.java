@@ -90,18 +90,12 @@ public final class KvCache implements AutoCloseable {
         return session;
     }
 
-    /**
-     * A view of this cache that serves the reads of another session. Closing the view does nothing.
-     */
+    /** A view of this cache for the reads of another session. Closing the view does nothing. */
     public KvCache in(Session other) {
         return new KvCache(shared, other.keyspace(shared.client().options().keyspace()), true);
     }
 
-    /**
-     * Reads one key.
-     *
-     * @throws KvException if the read went to the cluster, and failed
-     */
+    /** Reads one key. Throws a {@code KvException} if the read went to the cluster, and failed. */
     public GetResult get(Bytes key) {
         boolean isCached =
                 !key.isEmpty()
@@ -192,10 +186,7 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether a read found nothing because its revision is older than the keyspace, which was
-     * deleted and recreated since.
-     */
+    /** Whether a read found nothing because its revision predates the keyspace's re-creation. */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())

@@ -295,8 +295,7 @@ public final class KvClient implements Kv, AutoCloseable {
         try {
             calls.reach(RoutingMode.KNOWN, enrolled).await();
         } catch (KvException why) {
-            // A missing keyspace is no error: it may be created later, and the client then
-            // registers at its first write.
+            // A keyspace may be created later; the client then registers at its first write.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
         }
         return new KvClient(calls.with(options, enrolled), heldLeases, true);
@@ -372,11 +371,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return Publishers.pages(this, query);
     }
 
-    /**
-     * Asks one member for its status. This works without a quorum too.
-     *
-     * @param address host:port of its client listener
-     */
+    /** Asks one member, at its client host:port, for its status. Works without a quorum too. */
     public CompletableFuture<MemberStatus> statusAsync(String address) {
         var method = ClusterGrpc.getStatusMethod();
         var request = StatusRequest.getDefaultInstance();
@@ -384,11 +379,7 @@ public final class KvClient implements Kv, AutoCloseable {
                 .userFuture();
     }
 
-    /**
-     * The snapshots of one member.
-     *
-     * @param address host:port of its client listener
-     */
+    /** The snapshots of the member whose client listener is at this host:port. */
     public MemberSnapshots snapshotsOf(String address) {
         HostPort.parse(address);
         return new MemberSnapshots(this, address);

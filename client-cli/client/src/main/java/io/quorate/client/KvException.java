@@ -9,10 +9,7 @@ import io.quorate.client.internal.call.Failures;
 
 import java.util.Optional;
 
-/**
- * A call failed. Its class and {@link #outcome()} say whether the operation took effect: not done,
- * done or unknown.
- */
+/** A call failed. Its class and {@link #outcome()} give the outcome: not done, done or unknown. */
 public abstract sealed class KvException extends RuntimeException
         permits NotDoneException, DoneException, OutcomeUnknownException {
 

@@ -22,10 +22,7 @@ public final class Leadership implements AutoCloseable {
         return lock.fence();
     }
 
-    /**
-     * A client that sends this leadership's fencing token, so that its writes take effect only
-     * while the leadership lasts.
-     */
+    /** A client whose writes carry a fencing token, and apply only while this leadership lasts. */
     public KvClient fenced() {
         return lock.fenced();
     }
@@ -35,9 +32,7 @@ public final class Leadership implements AutoCloseable {
         return lock.isHeld();
     }
 
-    /**
-     * Completes with the reason when the leadership is no longer certain, unless it was resigned.
-     */
+    /** Completes with the reason once the leadership may have been lost, unless it was resigned. */
     public CompletableFuture<KvException> lost() {
         return lock.lost();
     }

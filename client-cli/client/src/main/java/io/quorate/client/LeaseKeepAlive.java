@@ -122,10 +122,7 @@ final class LeaseKeepAlive {
         purpose = what;
     }
 
-    /**
-     * A future that completes once the lease may have expired. It never completes if the lease was
-     * released first.
-     */
+    /** Completes once the lease may have expired; never if the lease was released first. */
     CompletableFuture<KvException> lost() {
         return lost;
     }

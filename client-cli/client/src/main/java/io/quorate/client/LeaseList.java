@@ -2,9 +2,5 @@ package io.quorate.client;
 
 import java.util.List;
 
-/**
- * The leases that have not ended.
- *
- * @param leases their ids, ascending
- */
+/** The ids of the leases that have not ended, ascending. */
 public record LeaseList(Header header, List<Long> leases) implements CallResult {}

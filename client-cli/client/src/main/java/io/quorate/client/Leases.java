@@ -30,11 +30,7 @@ public final class Leases {
         this.client = client;
     }
 
-    /**
-     * Grants a lease.
-     *
-     * @param ttl how long it lasts unless it is renewed: 1 second to 285 years
-     */
+    /** Grants a lease that lasts {@code ttl} unless it is renewed: 1 second to 285 years. */
     public LeaseResult grant(Duration ttl) {
         return grant(0, ttl);
     }
@@ -65,10 +61,7 @@ public final class Leases {
         return new HeldLease(client, client.await(() -> LeaseKeepAlive.granted(client, ttl)));
     }
 
-    /**
-     * Grants a lease that the client renews until it is closed. Cancelling the future releases the
-     * lease.
-     */
+    /** Grants a lease that is renewed until closed. Cancelling the future releases the lease. */
     public CompletableFuture<HeldLease> holdAsync(Duration ttl) {
         CompletableFuture<HeldLease> held =
                 CallFutures.converted(

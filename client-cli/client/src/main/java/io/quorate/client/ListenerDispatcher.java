@@ -18,10 +18,7 @@ final class ListenerDispatcher {
     private final Runnable stop;
     private boolean isOver;
 
-    /**
-     * @param ended the final callback to the listener
-     * @param stop ends the source of the listener's events
-     */
+    /** {@code ended} is the listener's final callback; {@code stop} ends the source of events. */
     ListenerDispatcher(Executor callbacks, Consumer<KvException> ended, Runnable stop) {
         this.serial = new SerialExecutor(callbacks);
         this.ended = ended;

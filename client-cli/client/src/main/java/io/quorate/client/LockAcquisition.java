@@ -32,10 +32,8 @@ final class LockAcquisition {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * The lock or leadership to acquire.
-     *
-     * @param value the value that the leader publishes; empty for a lock
-     * @param timeout how long to wait for it; empty: without a time limit
+     * The lock or leadership to acquire. {@code value} is what the leader publishes; empty for a
+     * lock. An empty {@code timeout} means no time limit.
      */
     record Spec(Bytes name, Optional<Bytes> value, Duration ttl, Optional<Duration> timeout) {
 

@@ -5,9 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes locks. One client at a time holds a lock, in the order of the requests. If the holder ends
- * without releasing the lock, the lock ends with its lease. A caller that gets a {@link
- * KvException} does not hold the lock.
+ * Takes locks. One client at a time holds a lock, in request order. A lock that is never released
+ * ends with its lease. A caller that gets a {@link KvException} does not hold the lock.
  */
 public final class Locks {
 
@@ -46,18 +45,12 @@ public final class Locks {
         return taken(spec(name, Optional.empty()));
     }
 
-    /**
-     * Takes a lock if it becomes free within the timeout.
-     *
-     * @return empty if the timeout ends first
-     */
+    /** Takes a lock if it becomes free within the timeout; otherwise returns empty. */
     public Optional<HeldLock> tryLock(Bytes name, Duration timeout) {
         return LockAcquisition.acquire(client, spec(name, Optional.of(timeout)));
     }
 
-    /**
-     * Takes a lock if it becomes free within a time. Cancelling the future gives up the attempt.
-     */
+    /** Takes a lock if it becomes free in time. Cancelling the future gives up the attempt. */
     public CompletableFuture<Optional<HeldLock>> tryLockAsync(Bytes name, Duration timeout) {
         return taken(spec(name, Optional.of(timeout)));
     }

@@ -23,8 +23,7 @@ import java.util.function.Function;
 
 /**
  * Takes and downloads snapshots of one member. Downloads go to the member that took the last
- * snapshot, even if the address is a load balancer's. Thread-safe. Made by {@link
- * KvClient#snapshotsOf}.
+ * snapshot, even behind a load balancer. Thread-safe. Made by {@link KvClient#snapshotsOf}.
  */
 public final class MemberSnapshots {
 

@@ -12,7 +12,6 @@ import java.util.List;
  */
 public record MultiTxn(List<Part> parts) {
 
-    /** Copies the list. */
     public MultiTxn {
         parts = List.copyOf(parts);
     }
@@ -30,9 +29,7 @@ public record MultiTxn(List<Part> parts) {
         return keyspace.isEmpty() ? "default" : keyspace;
     }
 
-    /**
-     * Starts building a multi-keyspace transaction, with {@code txn} as its part in one keyspace.
-     */
+    /** Starts a multi-keyspace transaction, with {@code txn} as its part in one keyspace. */
     public static MultiTxn in(String keyspace, Txn txn) {
         return new MultiTxn(List.of(new Part(keyspace, txn)));
     }

@@ -14,11 +14,7 @@ import java.util.Optional;
 /** The result of a transaction across keyspaces: all its parts are done, or a compare failed. */
 public final class MultiTxnResult implements CallResult {
 
-    /**
-     * A compare that did not hold.
-     *
-     * @param index its position among the compares of its part, from 0
-     */
+    /** A compare that did not hold. {@code index} counts the compares of its part from 0. */
     public record FailedCompare(String keyspace, int index, Compare compare) {}
 
     private final Header header;

@@ -94,10 +94,7 @@ public final class Pipeline implements AutoCloseable {
         return (long) key.size() + value.size();
     }
 
-    /**
-     * Reads one key with the client's consistency level. The read goes to the same member as this
-     * pipeline's writes.
-     */
+    /** Reads one key at the client's consistency level, from the member that gets the writes. */
     public CompletableFuture<GetResult> get(Bytes key) {
         return submit(key.size(), end -> calls.get(key, end));
     }
@@ -195,10 +192,7 @@ public final class Pipeline implements AutoCloseable {
         return false;
     }
 
-    /**
-     * Waits for capacity. Returns false if the thread was interrupted; its interrupt flag stays
-     * set.
-     */
+    /** Waits for capacity. Returns false if interrupted, leaving the interrupt flag set. */
     private boolean acquire(int itsBytes) {
         int acquired = 0;
         try {

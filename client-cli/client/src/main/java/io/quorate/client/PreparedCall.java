@@ -6,9 +6,7 @@ import io.quorate.client.internal.call.LoopTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/**
- * A call that has not started. Each method starts it, and delivers the result in a different form.
- */
+/** A call that has not started. Each method starts it, and delivers the result in its own form. */
 record PreparedCall<T>(ClientContext core, Function<Completion<T>, LoopTask> maker) {
 
     /** Blocks until the call has ended. Throws instead if called on the event loop. */

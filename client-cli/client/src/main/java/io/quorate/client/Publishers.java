@@ -16,10 +16,7 @@ final class Publishers {
         return subscriber -> new Updates(client, query, subscriber).subscription.begin();
     }
 
-    /**
-     * Starts a separate range read for each subscriber. A page is fetched only when the subscriber
-     * requests it.
-     */
+    /** Starts a range read for each subscriber, and fetches each page only on request. */
     static Flow.Publisher<RangePage> pages(KvClient client, RangeQuery query) {
         return subscriber -> new Pages(client, query, subscriber).subscription.begin();
     }

@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Collects the pages of a range into one result. If the range breaks midway, it starts again.
- *
- * @param <T> the result: the keys, or their number
+ * Collects the pages of a range into one result: the keys, or their number. If the range breaks
+ * midway, the collection starts again.
  */
 final class RangeCollector<T> implements RangeCall.Sink {
 
@@ -39,9 +38,7 @@ final class RangeCollector<T> implements RangeCall.Sink {
                 completion);
     }
 
-    /**
-     * Creates the call that feeds this collector. The call is cancelled if the range is too large.
-     */
+    /** Creates the call that feeds this collector; it is cancelled if the range is too large. */
     LoopTask read(CallFactory calls, RangeRequest request) {
         call = Optional.of(calls.pages(request, this));
         return call.get();

@@ -30,11 +30,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     private Optional<Signal> ahead = Optional.empty();
     private boolean pageIsWanted;
 
-    /**
-     * Begins the read.
-     *
-     * @param seen gets each page before the reader does
-     */
+    /** Begins the read. {@code seen} gets each page before the reader does. */
     RangePages(KvClient client, RangeQuery query, Consumer<RangePage> seen) {
         client.core.loop.checkNotOnLoop();
         timeoutNanos = client.options().timeoutNanos();

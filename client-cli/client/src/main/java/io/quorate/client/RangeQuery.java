@@ -46,12 +46,8 @@ public record RangeQuery(
     }
 
     /**
-     * Bounds on the revisions of keys, inclusive.
-     *
-     * @param minMod the least revision of the last change
-     * @param maxMod the greatest revision of the last change; 0: no bound
-     * @param minCreate the least revision of the key's creation
-     * @param maxCreate the greatest revision of the key's creation; 0: no bound
+     * Inclusive bounds on the revisions of a key's last change (mod) and of its creation. A maximum
+     * of 0 means no bound.
      */
     public record Revisions(long minMod, long maxMod, long minCreate, long maxCreate) {
 

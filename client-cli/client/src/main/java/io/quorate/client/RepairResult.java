@@ -3,10 +3,8 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * How the replicas of a quorum keyspace compare after a repair.
- *
- * @param behind the replicas that still lack writes, or whose rows differ
- * @param silent the replicas that did not answer
+ * How the replicas of a quorum keyspace compare after a repair. Those {@code behind} still lack
+ * writes or have different rows; the {@code silent} ones did not answer.
  */
 public record RepairResult(
         Header header, List<String> replicas, List<String> behind, List<String> silent)

@@ -120,7 +120,7 @@ public final class RequestOptions {
                 timeout, consistency, keyspace, Optional.of(behind), group, quorum, member);
     }
 
-    /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes with them. */
+    /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes that set R or W. */
     public RequestOptions withQuorum(QuorumOptions options) {
         return with(QuorumWire.options(options));
     }
@@ -140,10 +140,7 @@ public final class RequestOptions {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
-    /**
-     * A copy of these options with which a delete that has no causal context first asks the server
-     * for one.
-     */
+    /** A copy with which a delete that has no causal context first asks the server for one. */
     RequestOptions askingForContext() {
         return with(context.getQuorum().toBuilder().setContextFirst(true).build());
     }
@@ -179,10 +176,7 @@ public final class RequestOptions {
         return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, id);
     }
 
-    /**
-     * The id of the member that must answer a call sent to a specific address, or {@link
-     * MemberLinks#ANY}.
-     */
+    /** The id of the member that must answer a call to one address, or {@link MemberLinks#ANY}. */
     String member() {
         return member;
     }

@@ -17,10 +17,7 @@ import io.quorate.v1.PipelineResult;
 
 import java.util.Optional;
 
-/**
- * A put, delete, update or get in a quorum keyspace. Each attempt tells the member how much time is
- * left.
- */
+/** A put, delete, update or get in a quorum keyspace. Each attempt sends its remaining time. */
 final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
 
     private final GroupLeg leg;

@@ -77,18 +77,15 @@ public final class Session implements Kv {
     /**
      * Adds what another session has seen to this session.
      *
-     * @throws IllegalArgumentException if the token belongs to another cluster, or a restore lies
-     *     between the two
+     * @throws IllegalArgumentException if the token is from another cluster, or across a restore
      */
     public void merge(Token other) {
         floors.updateAndGet(mine -> mine.join(other.floors()));
     }
 
     /**
-     * The same session with other guarantees for its reads. Both objects share one record of what
-     * the session has seen.
-     *
-     * @param other at least one
+     * The same session with other guarantees (at least one) for its reads. Both objects share one
+     * record of what the session has seen.
      */
     public Session with(Set<Guarantee> other) {
         return new Session(client, EnumSet.copyOf(other), floors, contexts, groups);
@@ -144,10 +141,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * Resets the session if the cluster has lost revisions that the session has seen.
-     *
-     * @param before the session's token when a linearizable read began
-     * @param header the header of that read
+     * Resets the session if the cluster has lost revisions that it has seen. {@code before} is its
+     * token when a linearizable read began, and {@code header} is that read's header.
      */
     void beginAnewIfLost(Token before, Header header) {
         long seen = before.floors().demand(header.group(), EnumSet.allOf(Guarantee.class));
@@ -217,10 +212,7 @@ public final class Session implements Kv {
         return goesOn ? mine.join(answered) : answered;
     }
 
-    /**
-     * Makes a call for one key, and records the causal context of its response for the key's next
-     * write.
-     */
+    /** Makes a call for one key, and keeps the returned causal context for the key's next write. */
     private <T extends CallResult> CompletableFuture<T> keyed(
             Bytes key, Consumer<T> note, BiFunction<CallFactory, Completion<T>, LoopTask> call) {
         String keyspace = client.options().keyspace();
@@ -260,10 +252,7 @@ public final class Session implements Kv {
         }
     }
 
-    /**
-     * Records a result in the session before the caller gets it, so that the caller's next call
-     * already reflects it.
-     */
+    /** Records a result in the session first, so the caller's next call already reflects it. */
     private <T extends CallResult> Completion<T> noting(
             Consumer<T> note, Completion<? super T> then) {
         return new Completion<>() {
@@ -462,10 +451,7 @@ public final class Session implements Kv {
         return Transaction.run(this::keyspace, client.options(), body);
     }
 
-    /**
-     * Updates the session after a multi-keyspace transaction. Each part counts as a read and a
-     * write.
-     */
+    /** Updates the session after a multi-keyspace transaction: each part is a read and a write. */
     private void metAll(MultiTxnResult result) {
         result.headers().forEach(this::met);
         for (Header part : result.headers().values()) {

@@ -5,11 +5,7 @@ import io.quorate.client.core.Reason;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * All values of a key.
- *
- * @param values none if the key does not exist; several after concurrent writes
- */
+/** All values of a key: none if it does not exist, and several after concurrent writes. */
 public record Siblings(Header header, List<Bytes> values) implements CallResult {
 
     /** The causal context with which a write replaces all these values. */

@@ -28,10 +28,7 @@ public final class Standby {
         DOWN,
         /** The member is waiting for the promotion of its site. */
         FROZEN,
-        /**
-         * The member serves only eventual reads, because a failover promoted a site without this
-         * member taking part.
-         */
+        /** The member serves only eventual reads, because a failover promoted a site without it. */
         FENCED
     }
 
@@ -47,11 +44,7 @@ public final class Standby {
      */
     public record Lag(int group, String keyspace, Optional<Duration> behind) {}
 
-    /**
-     * One site.
-     *
-     * @param lags its lag in each consensus group; none for a primary site
-     */
+    /** One site, with its lag in each consensus group. A primary site has no lags. */
     public record Site(String name, boolean isPrimary, List<Member> members, List<Lag> lags) {}
 
     /**

@@ -1,9 +1,8 @@
 package io.quorate.client;
 
 /**
- * A snapshot that a member took and keeps for a while.
+ * A snapshot that a member took and keeps for a while. The header carries its revision.
  *
- * @param header carries the snapshot's revision
  * @param manifest the list of the snapshot's files, in the format of docs/operators/snapshots.md.
  *     Its SHA-256 is the snapshot's name
  */

@@ -78,11 +78,7 @@ public final class Transaction {
         own().writes().put(key, Optional.empty());
     }
 
-    /**
-     * Runs a function until its transaction commits.
-     *
-     * @param stores the client for each keyspace
-     */
+    /** Runs a function until its transaction commits. {@code stores} maps keyspaces to clients. */
     static <T> T run(
             Function<String, Kv> stores, RequestOptions options, Function<Transaction, T> body) {
         long end = System.nanoTime() + options.timeoutNanos();

@@ -38,11 +38,7 @@ public final class Transactions {
     /** The open transactions of all groups, as one member knows them. */
     public record OpenList(Header header, List<Open> transactions) implements CallResult {}
 
-    /**
-     * The result of pausing new transactions at a group's leader.
-     *
-     * @param open how many transactions the group has begun that are not complete
-     */
+    /** A group's leader has paused new transactions. {@code open} counts its incomplete ones. */
     public record Paused(Header header, int open) implements CallResult {}
 
     private final KvClient client;

@@ -1,8 +1,7 @@
 package io.quorate.client;
 
 /**
- * The leader has transferred its leadership.
- *
- * @param leader the new leader's id; empty if the member that answers does not know it yet
+ * The result of a leadership transfer. {@code leader} is the new leader's id; empty if the member
+ * that answers does not know it yet.
  */
 public record TransferResult(Header header, String leader) implements CallResult {}

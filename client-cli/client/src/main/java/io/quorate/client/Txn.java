@@ -13,7 +13,6 @@ import java.util.Map;
  */
 public record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure) {
 
-    /** Copies the lists. */
     public Txn {
         compares = List.copyOf(compares);
         success = List.copyOf(success);
@@ -44,11 +43,7 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
         }
     }
 
-    /**
-     * Removes the keys that exist.
-     *
-     * @param previous whether the result includes the removed versions
-     */
+    /** Removes the keys that exist. {@code previous} says whether to return removed versions. */
     public record Delete(Keys keys, Previous previous) implements Operation {
 
         /** A copy whose result includes the removed versions. */

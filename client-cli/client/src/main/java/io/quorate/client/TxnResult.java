@@ -32,27 +32,15 @@ public record TxnResult(Header header, Branch branch) implements CallResult {
     /** What one operation did. */
     public sealed interface Each {}
 
-    /**
-     * The result of a put.
-     *
-     * @param previous the version that the put replaced, if the transaction asked for it and the
-     *     key existed
-     */
+    /** A put's result: the version it replaced, if the transaction asked and the key existed. */
     public record Put(Optional<KeyValue> previous) implements Each {}
 
     /**
-     * Keys were removed.
-     *
-     * @param count how many
-     * @param previous the removed versions in the order of their keys, if the transaction asked for
-     *     them
+     * {@code count} keys were removed. {@code previous} has their versions in key order, if the
+     * transaction asked for them.
      */
     public record Deleted(long count, List<KeyValue> previous) implements Each {}
 
-    /**
-     * Keys were read, ascending.
-     *
-     * @param more whether the limit left keys out
-     */
+    /** Keys were read, ascending. {@code more} tells whether the limit left keys out. */
     public record Read(List<KeyValue> kvs, boolean more) implements Each {}
 }

@@ -107,9 +107,7 @@ final class TxnWire {
         };
     }
 
-    /**
-     * Sets either the single-key field or the range field of a message, depending on {@code keys}.
-     */
+    /** Sets a message's single-key field or its range field, depending on {@code keys}. */
     static <M> M select(Keys keys, Function<ByteString, M> setKey, Function<KeyRange, M> setRange) {
         if (keys instanceof Keys.One one) return setKey.apply(one.key().byteString());
         var range = (Keys.Range) keys;

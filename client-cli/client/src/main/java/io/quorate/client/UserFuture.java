@@ -41,10 +41,8 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Wraps a future without capturing a stack trace, which would cost too much where calls are
-     * very frequent.
-     *
-     * @param caller supplies the stack trace for a failure instead
+     * Wraps a future without capturing a stack trace, which would cost too much for very frequent
+     * calls. A failure gets the stack trace of {@code caller} instead.
      */
     static <T> UserFuture<T> of(ClientContext core, CompletableFuture<T> source, Throwable caller) {
         return new UserFuture<>(core, source, result -> {}, caller).begun();
@@ -91,10 +89,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
             why.setStackTrace(caller.getStackTrace());
     }
 
-    /**
-     * Whether the user has waited for the result, has added a stage to it, has checked whether it
-     * is a failure, or has cancelled it.
-     */
+    /** Whether the user has awaited the result, added a stage, checked for failure or cancelled. */
     boolean isObserved() {
         return isObserved || getNumberOfDependents() > 0;
     }
@@ -205,10 +200,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.isCancelled() : source.isCancelled();
     }
 
-    /**
-     * Does nothing once the wrapped future is done, because a waiting thread may already have taken
-     * that future's result.
-     */
+    /** Does nothing once the wrapped future is done: a waiter may already have its result. */
     @Override
     public boolean complete(T value) {
         return !source.isDone() && super.complete(value);

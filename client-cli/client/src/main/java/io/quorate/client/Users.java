@@ -21,27 +21,15 @@ import java.util.List;
  */
 public final class Users {
 
-    /**
-     * One user.
-     *
-     * @param keyNames the names of its API keys
-     */
+    /** One user. {@code keyNames} are the names of its API keys. */
     public record User(
             String name, List<String> roles, boolean hasPassword, List<String> keyNames) {}
 
-    /**
-     * All users, ascending by name.
-     *
-     * @param revokedCertificates the fingerprints of revoked client certificates
-     */
+    /** All users, ascending by name, and the fingerprints of revoked client certificates. */
     public record Listing(Header header, List<User> users, List<String> revokedCertificates)
             implements CallResult {}
 
-    /**
-     * A new API key.
-     *
-     * @param secret for {@link Credentials#apiKey}. The cluster never shows it again
-     */
+    /** A new API key, for {@link Credentials#apiKey}. The cluster never shows the secret again. */
     public record NewKey(AccountsResult change, String secret) implements CallResult {
 
         @Override
@@ -62,9 +50,8 @@ public final class Users {
     }
 
     /**
-     * Adds a user. Fails with {@code ACCOUNT_EXISTS} if the name is taken.
-     *
-     * @param password empty for a user that has only API keys or certificates
+     * Adds a user. Fails with {@code ACCOUNT_EXISTS} if the name is taken. The password is empty
+     * for a user that has only API keys or certificates.
      */
     public AccountsResult add(String name, String password, List<String> roles) {
         var request = AddUserRequest.newBuilder().setName(name).setPassword(password);
@@ -132,9 +119,8 @@ public final class Users {
     }
 
     /**
-     * Makes the members refuse a client certificate.
-     *
-     * @param fingerprint the SHA-256 of the certificate in DER, as 64 lower-case hexadecimal digits
+     * Makes the members refuse a client certificate. The fingerprint is the SHA-256 of the
+     * certificate in DER, as 64 lower-case hexadecimal digits.
      */
     public AccountsResult revokeCertificate(String fingerprint) {
         var request = RevokeCertificateRequest.newBuilder().setFingerprint(fingerprint);

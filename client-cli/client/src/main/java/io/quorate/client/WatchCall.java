@@ -42,10 +42,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
 
         void updated(WatchUpdate update);
 
-        /**
-         * Called when the watch's stream breaks, unless the cause is an expired auth token. The
-         * watch may still resume.
-         */
+        /** Called when the stream breaks, except on auth token expiry. The watch may resume. */
         default void interrupted() {}
 
         /** Whether there is capacity for one more response. */
@@ -53,7 +50,6 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             return true;
         }
 
-        /** The watch has ended. */
         void ended(KvException why);
     }
 
@@ -202,7 +198,6 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         opened.begin(request.toBuilder().setFromRevision(from).build());
     }
 
-    /** One stream of the watch. */
     private final class Stream extends ClientCall.Listener<WatchResponse> {
 
         private final Link link;

@@ -5,7 +5,6 @@ import java.time.Duration;
 /**
  * Which changes a watch delivers. Immutable.
  *
- * @param keys the keys to watch
  * @param fromRevision the first revision whose changes are delivered, at most the cluster's next
  *     revision; 0: the next revision
  * @param kinds puts, deletes or both

@@ -139,9 +139,7 @@ final class Wire {
         return new PutResult(header(response.getHeader()));
     }
 
-    /**
-     * @throws ConflictException if the key has several values
-     */
+    /** Throws a {@link ConflictException} if the key has several values. */
     static GetResult get(GetResponse response) {
         if (response.getSiblingsCount() > 0) {
             throw new ConflictException(QuorumWire.siblings(response));

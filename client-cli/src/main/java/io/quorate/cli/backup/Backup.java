@@ -29,13 +29,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Writes a backup. It takes snapshots of all consensus groups, such that no cross-group transaction
- * is split, and writes them one after the other. A quorum keyspace's snapshot is taken only when
- * its turn to be written comes.
+ * Writes a backup. It snapshots all consensus groups without splitting a cross-group transaction,
+ * and writes them in turn. A quorum keyspace is snapshotted only when its turn comes.
  */
 final class Backup {
 
-    /** Whether to save or to refuse a backup that has a flaw. */
+    /** Whether to save or refuse a backup that may lack writes, or has partial transactions. */
     enum OnFlaw {
         SAVE,
         REFUSE
@@ -152,9 +151,8 @@ final class Backup {
     }
 
     /**
-     * Takes a snapshot of each consensus group. If the snapshots contain cross-group transactions,
-     * pauses new ones and takes all snapshots again, so that no transaction is only partly in the
-     * backup.
+     * Takes a snapshot of each consensus group. If they contain cross-group transactions, pauses
+     * new ones and retakes all snapshots, so that no transaction is only partly in the backup.
      */
     private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
         takeFirst(1, snapshots);
@@ -178,9 +176,7 @@ final class Backup {
         if (torn == OnFlaw.REFUSE) throw new NotWhole();
     }
 
-    /**
-     * Pauses transactions and takes all snapshots anew. Returns whether no transaction was open.
-     */
+    /** Pauses transactions and retakes all snapshots. Returns whether no transaction was open. */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
         snapshots.clear();

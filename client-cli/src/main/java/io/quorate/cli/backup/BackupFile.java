@@ -50,10 +50,9 @@ final class BackupFile {
     }
 
     /**
-     * Reads and checks the whole file.
+     * Reads and checks the whole file, and returns the snapshots by group.
      *
-     * @return the snapshots by group
-     * @throws CorruptException if it differs from what was saved
+     * @throws CorruptException if the file differs from what was saved
      */
     static SortedMap<Integer, SavedSnapshot> check(InputStream in) throws IOException {
         var from = new BackupFrame.Reader(in, new Errors());

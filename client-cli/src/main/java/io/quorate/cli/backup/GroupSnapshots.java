@@ -15,10 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The snapshots of a backup's consensus groups, which members hold until they are written.
- * Thread-safe.
- */
+/** A backup's snapshots of consensus groups, held by members until written. Thread-safe. */
 final class GroupSnapshots implements AutoCloseable {
 
     /**
@@ -58,10 +55,7 @@ final class GroupSnapshots implements AutoCloseable {
         held.put(group, snapshot);
     }
 
-    /**
-     * Takes a group's snapshot out of this collection; the caller must close it. Empty if the group
-     * was deleted.
-     */
+    /** Removes a group's snapshot, which the caller must close. Empty if the group was deleted. */
     Optional<HeldSnapshot> remove(int group) {
         return Optional.ofNullable(held.remove(group));
     }

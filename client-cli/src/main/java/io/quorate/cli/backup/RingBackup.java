@@ -53,9 +53,7 @@ final class RingBackup {
         this.keyspace = keyspace;
     }
 
-    /**
-     * Takes the snapshot. Throws an {@link IOException} if none of the keyspace's replicas answers.
-     */
+    /** Takes the snapshot. Throws an {@link IOException} if no replica of the keyspace answers. */
     HeldSnapshot take(List<Row> members) throws IOException {
         Ring ring = group.keyspaces().describe(keyspace).keyspace().ring().orElseThrow();
         Comparator<Row> bestFirst =

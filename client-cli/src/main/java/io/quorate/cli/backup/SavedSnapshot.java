@@ -10,11 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The manifest of one group's snapshot. {@code docs/operators/snapshots.md} describes the format.
- *
- * @param term the term of the last entry that the state has applied
- * @param index the index of that entry
- * @param revision the revision of the state
+ * The manifest of one group's snapshot. {@code term} and {@code index} are those of the state's
+ * last applied entry. {@code docs/operators/snapshots.md} describes the format.
  */
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 

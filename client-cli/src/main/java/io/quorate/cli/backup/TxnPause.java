@@ -20,10 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class TxnPause implements AutoCloseable {
 
-    /**
-     * How long to wait for open cross-group transactions to finish. It exceeds the timeout of their
-     * prepare phase.
-     */
+    /** How long open cross-group transactions get to finish: more than their prepare timeout. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(4);
 
     /**
@@ -40,9 +37,8 @@ final class TxnPause implements AutoCloseable {
     private boolean isDrained = true;
 
     /**
-     * Pauses the groups, and waits until their open transactions are complete.
-     *
-     * @param duration how long after this constructor returns the pause expires
+     * Pauses the groups, and waits until their open transactions are complete. The pause expires
+     * {@code duration} after this constructor returns.
      */
     TxnPause(KvClient client, Set<Integer> groups, Duration duration) {
         this.transactions =
@@ -83,10 +79,7 @@ final class TxnPause implements AutoCloseable {
         return open;
     }
 
-    /**
-     * Resumes transactions in all groups, since even a pause request that failed may have taken
-     * effect.
-     */
+    /** Resumes transactions in all groups, since even a failed pause may have taken effect. */
     @Override
     public void close() {
         paused.addAll(groups);

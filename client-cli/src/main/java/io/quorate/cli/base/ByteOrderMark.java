@@ -11,10 +11,8 @@ public final class ByteOrderMark {
     private ByteOrderMark() {}
 
     /**
-     * Drops the byte order mark that Windows' Notepad writes before UTF-8.
-     *
-     * @param text the text, or at least its first line
-     * @throws IOException if the text is UTF-16
+     * Drops the byte order mark that Windows' Notepad writes before UTF-8. Needs at least the
+     * text's first line, and throws if the text is UTF-16.
      */
     public static byte[] strip(byte[] text) throws IOException {
         return strip("standard input", text);

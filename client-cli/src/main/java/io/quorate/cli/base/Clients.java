@@ -91,9 +91,7 @@ public interface Clients {
         @Override
         public void release(KvClient client) {}
 
-        /**
-         * Closes all clients, which ends their outstanding calls. The next command opens a new one.
-         */
+        /** Closes all clients, ending their outstanding calls. The next command opens a new one. */
         @Override
         public void abort(KvClient client) {
             close();

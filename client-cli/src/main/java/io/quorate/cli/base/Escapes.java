@@ -14,20 +14,12 @@ public final class Escapes {
         }
     }
 
-    /**
-     * What an escape stands for.
-     *
-     * @param end the index of the first character after it
-     */
+    /** What an escape stands for, and the index of the first character after the escape. */
     public record Read(String text, int end) {}
 
     private Escapes() {}
 
-    /**
-     * Reads an escape.
-     *
-     * @param at the index after the backslash
-     */
+    /** Reads an escape. {@code at} is the index after the backslash. */
     public static Read read(String text, int at) throws Unknown {
         char c = at < text.length() ? text.charAt(at) : ' ';
         return switch (c) {

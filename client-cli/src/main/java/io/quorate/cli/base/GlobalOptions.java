@@ -50,9 +50,7 @@ public final class GlobalOptions {
             };
         }
 
-        /**
-         * Parses a consistency level. It rejects "session" with a hint to use {@code --session}.
-         */
+        /** Parses a consistency level. Rejects "session" with a hint to use {@code --session}. */
         static final class Names implements ITypeConverter<Level> {
             @Override
             public Level convert(String name) {

@@ -20,9 +20,7 @@ public final class KeyspacesOption {
         return !names.isEmpty();
     }
 
-    /**
-     * The command's keyspaces: those of {@code --keyspaces}, or else that of {@code --keyspace}.
-     */
+    /** The keyspaces of {@code --keyspaces}, or else the one of {@code --keyspace}. */
     public List<String> of(Subcommand command) {
         if (!areNamed()) return List.of(command.globals().keyspace());
         if (command.isGiven("--keyspace"))

@@ -14,11 +14,7 @@ public final class LeaseIdConverter implements ITypeConverter<Long> {
      */
     private static final Pattern OF_ETCDCTL = Pattern.compile("(?=0|.*[a-f])[0-9a-f]{16}");
 
-    /**
-     * Parses a lease id.
-     *
-     * @throws NumberFormatException if the text is neither decimal nor etcdctl's 16 hex digits
-     */
+    /** Parses a decimal id or etcdctl's 16 hex digits, or throws {@code NumberFormatException}. */
     public static long parse(String text) {
         return Long.parseLong(text, OF_ETCDCTL.matcher(text).matches() ? 16 : 10);
     }

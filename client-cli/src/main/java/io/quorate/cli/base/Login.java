@@ -42,9 +42,9 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Adds the password file from the environment variables to this login from the contexts file,
-     * if it is for the same user. Other secrets in the environment are ignored, because they are
-     * assumed to be for another cluster.
+     * This login, which comes from the contexts file, plus the password file named in the
+     * environment if that is for the same user. Other secrets in the environment are assumed to be
+     * for another cluster, and are ignored.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;
@@ -62,9 +62,8 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Reads the secret, or asks for it. Empty if the options name none.
-     *
-     * @throws IllegalArgumentException if the options or the file are wrong
+     * Reads the secret, or asks for it. Empty if the options name none. Throws {@code
+     * IllegalArgumentException} if the options or the file are wrong.
      */
     Optional<Credentials> credentials(Streams streams) {
         if (keyFile.isPresent()) {

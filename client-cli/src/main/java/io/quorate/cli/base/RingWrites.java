@@ -95,11 +95,7 @@ public final class RingWrites {
         forEach(keys.keySet(), key -> replace(key, keys.get(key)));
     }
 
-    /**
-     * Adds elements to sets.
-     *
-     * @throws KvException on failure; any of the elements may be stored all the same
-     */
+    /** Adds elements to sets. After a {@code KvException}, any of them may still be stored. */
     public void add(Map<Bytes, List<Value>> keys) {
         forEach(keys.keySet(), key -> addElements(key, keys.get(key)));
     }

@@ -54,11 +54,7 @@ public enum SharedOption {
         return "--" + Text.lowerCase(this).replace('_', '-');
     }
 
-    /**
-     * Refuses a command line with an option that its command does not use.
-     *
-     * @throws ParameterException if the command line has such an option
-     */
+    /** Throws {@code ParameterException} for an option that the command does not use. */
     public static void check(ParseResult whole) {
         Set<String> given = new TreeSet<>();
         whole.matchedOptions().forEach(option -> given.add(option.longestName()));
@@ -81,7 +77,6 @@ public enum SharedOption {
         }
     }
 
-    /** Hides the options that a command does not use from its help. */
     public static void hideUnused(CommandSpec command) {
         if (!(command.userObject() instanceof KvctlCommand user)) return;
         for (SharedOption each : values()) {

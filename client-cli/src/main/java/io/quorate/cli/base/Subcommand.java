@@ -26,11 +26,7 @@ public abstract class Subcommand extends KvctlCommand {
     /** How often {@link #pollUntil} checks its condition. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /**
-     * Does the command's work.
-     *
-     * @return the exit code
-     */
+    /** Does the command's work, and returns the exit code. */
     protected abstract int run(KvClient client, Streams streams) throws IOException;
 
     @Override
@@ -85,7 +81,7 @@ public abstract class Subcommand extends KvctlCommand {
         if (values.isEmpty() && isGiven(option)) throw usageError(option + " names nothing");
     }
 
-    /** Throws a usage error "OPTION has no effect TASK" if one of the options is given. */
+    /** Throws a usage error if an option is given, as in "--wait has no effect in a dry run". */
     public final void rejectOptions(String task, String... options) {
         for (String option : options) {
             if (!spec().commandLine().getParseResult().hasMatchedOption(option)) continue;
@@ -98,9 +94,7 @@ public abstract class Subcommand extends KvctlCommand {
         printError(reason, Outcome.NOT_DONE, why);
     }
 
-    /**
-     * Prints the error of a command that changed nothing, and returns the exit code of a refusal.
-     */
+    /** Prints the error of a command that changed nothing, and returns a refusal's exit code. */
     public final int refuse(String reason, String why) {
         printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;
@@ -132,9 +126,8 @@ public abstract class Subcommand extends KvctlCommand {
     }
 
     /**
-     * Waits for a condition. Returns false after Ctrl-C, or if the deadline comes first.
-     *
-     * @param deadlineNanos a value of {@link System#nanoTime}
+     * Waits for a condition. Returns false after Ctrl-C, or if {@link System#nanoTime} reaches the
+     * deadline first.
      */
     protected final boolean pollUntil(BooleanSupplier condition, long deadlineNanos) {
         while (!wasInterrupted()) {

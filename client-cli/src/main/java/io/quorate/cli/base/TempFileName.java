@@ -10,10 +10,7 @@ public final class TempFileName {
 
     private TempFileName() {}
 
-    /**
-     * A temporary name that only this process uses. It is in the same directory as the file, and so
-     * on the same disk.
-     */
+    /** A temporary name unique to this process, in the file's directory and so on the same disk. */
     public static Path of(Path file) {
         String own = ProcessHandle.current().pid() + "-" + LAST.incrementAndGet();
         return file.resolveSibling(file.getFileName() + "." + own + ".part");

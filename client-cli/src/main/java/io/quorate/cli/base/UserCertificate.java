@@ -18,16 +18,15 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that may identify a user. Every certificate but a
-     * node's may, because the server can read its common name as a user name.
+     * Whether the directory has a certificate that may identify a user. Any certificate that is not
+     * a node's counts, because the server can read its common name as a user name.
      */
     static boolean isIn(Path directory) {
         try {
             PemFile file = PemFile.read(directory.resolve("tls.crt"));
             return !isOfNode(file.certificates().getFirst());
         } catch (IOException | CertificateParsingException _) {
-            // Ignore an unreadable certificate here: if the file exists, the client reports the
-            // problem when it loads it.
+            // Ignore an unreadable certificate: if it exists, the client reports it on loading.
             return false;
         }
     }

@@ -17,10 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/**
- * Batches any number of puts or deletes, in their order, into as few transactions as the limits
- * allow.
- */
+/** Batches any number of puts or deletes, in order, into as few transactions as limits allow. */
 public final class WriteBatcher {
 
     /** The largest batch, well below the transaction limit. A larger write is sent alone. */
@@ -59,9 +56,7 @@ public final class WriteBatcher {
         return last;
     }
 
-    /**
-     * Adds a write of one key, and passes its result to {@code onResult} once its batch is done.
-     */
+    /** Adds a write of one key. {@code onResult} gets its result once its batch is done. */
     public void add(Bytes key, int bytes, Txn.Operation write, Consumer<TxnResult.Each> onResult) {
 
         boolean isFull =

@@ -5,9 +5,8 @@ import org.HdrHistogram.Histogram;
 import java.util.SortedMap;
 
 /**
- * The result of a measurement.
+ * The result of a measurement that took {@code nanos}.
  *
- * @param nanos how long it took
  * @param latencies of the requests that succeeded, in nanoseconds
  * @param errors how many requests failed, by kind
  */

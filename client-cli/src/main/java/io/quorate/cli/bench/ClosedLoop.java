@@ -41,12 +41,7 @@ public final class ClosedLoop {
     private long limit = Long.MAX_VALUE;
     private volatile long completed;
 
-    /**
-     * Prepares a load on a target.
-     *
-     * @param clients how many requests are outstanding at any time
-     * @param keys how many keys the requests use, evenly and at random
-     */
+    /** Keeps {@code clients} requests outstanding, on {@code keys} keys chosen evenly at random. */
     public ClosedLoop(Target target, int clients, long keys) {
         this.target = target;
         this.clients = clients;
@@ -63,11 +58,7 @@ public final class ClosedLoop {
         stopped.countDown();
     }
 
-    /**
-     * Issues one request for each key, in order, and waits for the last.
-     *
-     * @return the report, with the failures
-     */
+    /** Issues one request for each key, in order, and waits. Failures are in the report. */
     public BenchReport once() throws InterruptedException {
         inOrder = true;
         limit = keys;
@@ -80,12 +71,7 @@ public final class ClosedLoop {
         return new BenchReport(measuredNanos, latencies, errors);
     }
 
-    /**
-     * Runs for a time.
-     *
-     * @param warmUpNanos how long it runs before it measures
-     * @param nanos how long it measures
-     */
+    /** Warms up for {@code warmUpNanos}, and then measures for {@code nanos}. */
     public BenchReport run(long warmUpNanos, long nanos) throws InterruptedException {
         if (warmUpNanos == 0) target.execute(() -> begin(Phase.MEASURING));
         target.execute(this::startClients);
@@ -138,10 +124,7 @@ public final class ClosedLoop {
         private boolean issuing;
         private boolean endedWithin;
 
-        /**
-         * Issues the next request. Loops if a request completes synchronously, because recursion
-         * could overflow the stack.
-         */
+        /** Issues the next request. Loops on synchronous completion, to avoid a stack overflow. */
         private void issue() {
             issuing = true;
             do {

@@ -25,11 +25,8 @@ public final class KvTarget {
     private final Bytes[] values;
 
     /**
-     * A benchmark target that spreads its keys evenly over keyspaces.
-     *
-     * @param keyspaces a client for each keyspace, all derived from one client, so that one thread
-     *     completes all requests
-     * @param valueBytes the size of each value
+     * A benchmark target that spreads its keys evenly over keyspaces. The keyspaces' clients must
+     * all be derived from one client, so that one thread completes all requests.
      */
     public KvTarget(List<KvClient> keyspaces, int valueBytes) {
         this.keyspaces = List.copyOf(keyspaces);

@@ -4,17 +4,14 @@ package io.quorate.cli.bench;
 public interface Target {
 
     /**
-     * Issues one request. It ends in exactly one call of {@code done}, possibly before this method
-     * returns. All these calls come from one thread.
-     *
-     * @param n a number that picks the key: equal numbers, equal keys
+     * Issues one request; equal numbers {@code n} pick equal keys. It ends in exactly one call of
+     * {@code done}, possibly before this method returns. All these calls come from one thread.
      */
     void issue(long n, Completion done);
 
     /** Runs a task on the thread that calls the {@link Completion}s. */
     void execute(Runnable task);
 
-    /** Receives the outcome of a request. */
     interface Completion {
 
         void succeeded();

@@ -59,7 +59,6 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    /** A command that issues certificates from an existing CA. */
     abstract static class FromExistingCa extends IssueCommand {
 
         @Option(

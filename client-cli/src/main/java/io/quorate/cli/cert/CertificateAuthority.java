@@ -36,10 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Signs the certificates of nodes and users. Bouncy Castle encodes them; keys and signatures are
- * the JDK's.
- */
+/** Signs node and user certificates. Bouncy Castle encodes; the JDK makes keys and signatures. */
 record CertificateAuthority(Credential own) {
 
     private static final Duration VALIDITY = Duration.ofDays(3653);

@@ -17,11 +17,7 @@ sealed interface Subject {
 
     String name();
 
-    /**
-     * A member of the cluster.
-     *
-     * @param hosts the names and addresses by which clients reach it
-     */
+    /** A member of the cluster, with the host names and addresses by which clients reach it. */
     record Node(String name, List<String> hosts) implements Subject {
 
         private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");

@@ -36,9 +36,7 @@ record AlterationWait(Subcommand command, KvClient client) {
         return latest;
     }
 
-    /**
-     * Fetches the keyspace again. Keeps the known state if a lagging member returns an older one.
-     */
+    /** Refetches the keyspace. Keeps the known state if a lagging member returns an older one. */
     private KeyspaceResult newer(KeyspaceResult known) {
         try {
             KeyspaceResult shown = client.keyspaces().describe(known.keyspace().name());

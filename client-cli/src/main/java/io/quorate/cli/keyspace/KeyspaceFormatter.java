@@ -33,10 +33,7 @@ final class KeyspaceFormatter {
         return max == 0 ? held + unit : held + " of " + max + unit;
     }
 
-    /**
-     * Prints one keyspace. Warns if its key and byte counts come from a member that is not one of
-     * its replicas.
-     */
+    /** Prints one keyspace. Warns if its key and byte counts come from a non-replica. */
     static void print(Subcommand command, KeyspaceResult result) throws IOException {
         command.print(describe(result.keyspace()), json -> fields(json, result));
         String node = result.header().node();

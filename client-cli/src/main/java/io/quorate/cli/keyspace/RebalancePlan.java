@@ -29,11 +29,7 @@ final class RebalancePlan {
         zones.keySet().forEach(voter -> copies.put(voter, 0));
     }
 
-    /**
-     * Plans the moves for quorum keyspaces whose replicas are all voters.
-     *
-     * @param zones the zone of each voter
-     */
+    /** Plans moves for quorum keyspaces whose replicas are all voters, given each voter's zone. */
     static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {
         var plan = new RebalancePlan(zones);
         Map<Keyspace, SortedSet<String>> placed = new LinkedHashMap<>();
@@ -83,10 +79,7 @@ final class RebalancePlan {
         return false;
     }
 
-    /**
-     * How many of a keyspace's replicas, not counting {@code moved}, are in the same zone as {@code
-     * member}.
-     */
+    /** How many of the replicas, other than {@code moved}, are in the zone of {@code member}. */
     private long neighbours(SortedSet<String> replicas, String moved, String member) {
         return replicas.stream()
                 .filter(other -> !other.equals(moved) && zones.get(other).equals(zones.get(member)))

@@ -31,10 +31,7 @@ final class ChunkedRangeDelete {
         return count.get();
     }
 
-    /**
-     * Deletes the whole range, and returns the last chunk's response with the total count of
-     * deleted keys.
-     */
+    /** Deletes the whole range. Returns the last chunk's response, with the total delete count. */
     DeleteResult run() {
         while (true) {
             Bytes next = next();

@@ -122,10 +122,7 @@ public final class GetCommand extends KvCommand {
         printNote(what + ". Merge them with '" + resolveCommand(key, found) + "'.");
     }
 
-    /**
-     * Whether the values are a set's elements rather than conflicting siblings. A response for a
-     * set is recognized by its empty list of write ids.
-     */
+    /** Whether the values are a set's elements, not siblings. A set's response has no write ids. */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();
     }

@@ -75,8 +75,7 @@ public final class IncrCommand extends WriteCommand {
     protected int run(Kv store, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         do {
-            // In a session this read may be stale. That only costs a retry, because the
-            // compare-and-set then fails.
+            // A stale session read only fails the compare-and-set, which costs a retry.
             Optional<GetResult> read = readUnlessInRing(store);
             if (read.isEmpty()) {
                 UpdateResult counted = store.update(bytes(key), new Update.Increment(addend));

@@ -28,11 +28,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
 
     private KvClient client;
 
-    /**
-     * Does the command's work.
-     *
-     * @return the exit code
-     */
+    /** Does the command's work, and returns the exit code. */
     protected abstract int run(Kv store, Streams streams) throws IOException;
 
     /** Lets a subclass add request options to the client. */
@@ -40,10 +36,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         return client;
     }
 
-    /**
-     * The command's client, without its session, for operations that {@code Session} does not
-     * offer.
-     */
+    /** The command's client without its session, for operations that {@code Session} lacks. */
     final KvClient client() {
         return client;
     }
@@ -64,9 +57,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Reports a failure after a part of the work, and returns the exit code.
-     *
-     * @param done the finished part, such as "5 keys are deleted"
+     * Reports a failure after a part of the work, and returns the exit code. {@code done} describes
+     * that part, such as "5 keys are deleted".
      */
     final int reportPartial(String done, KvException why) {
         String text = ErrorMessages.cause(why) + "; " + done;

@@ -19,9 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class LockFile implements AutoCloseable {
 
-    /**
-     * How long to wait for the lock. The holder writes only a few bytes, so a slower one is stuck.
-     */
+    /** How long to wait for the lock. A holder writes only a few bytes, so a slow one is stuck. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /**

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 /** The input of 'put --file': on each line a key, a tab and a value, with {@link Escapes}. */
 final class PairFile {
 
-    /** The largest file. It is held in memory, to check all lines before the first is stored. */
+    /** The file's size limit: it is held in memory, to check all lines before storing any. */
     private static final int BYTES_MAX = 64 << 20;
 
     /** The file's content, with one character for each byte (ISO 8859-1). */
@@ -31,10 +31,8 @@ final class PairFile {
     }
 
     /**
-     * Reads and checks all pairs.
-     *
-     * @param name the input's name, for error messages
-     * @throws IllegalArgumentException if a line is invalid, or the input is too large
+     * Reads and checks all pairs. Throws {@code IllegalArgumentException}, with the input's {@code
+     * name}, if a line is invalid or the input is too large.
      */
     static PairFile read(String name, InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);

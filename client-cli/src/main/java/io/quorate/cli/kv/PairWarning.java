@@ -2,7 +2,7 @@ package io.quorate.cli.kv;
 
 import java.util.regex.Pattern;
 
-/** A sign that a line of a {@link PairFile} comes from a spreadsheet, and is not what was meant. */
+/** A sign that a {@link PairFile} line comes from a spreadsheet, and would be stored wrongly. */
 enum PairWarning {
     EXTRA_COLUMN("[^\t]*\t[^\t]*\t", "a second tab, and all after it, is stored in the value"),
     QUOTES("\"[^\t]*\"\t|[^\t]*\t\".*\"$", "the quotes are stored too"),

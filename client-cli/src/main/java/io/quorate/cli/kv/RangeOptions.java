@@ -83,17 +83,12 @@ public final class RangeOptions {
                             + " means no bound")
     private long maxCreate;
 
-    /**
-     * Applies the options to a range.
-     *
-     * @throws IllegalArgumentException if a revision is negative
-     */
+    /** Applies the options. Throws {@code IllegalArgumentException} for a negative revision. */
     RangeQuery of(RangeQuery whole) {
         return sorted(whole, sortBy, order)
                 .within(new Revisions(minMod, maxMod, minCreate, maxCreate));
     }
 
-    /** The range, sorted as {@code --sort-by} and {@code --order} say. */
     public static RangeQuery sorted(RangeQuery range, By by, Order order) {
         return range.sortedBy(by.onWire, order.onWire);
     }

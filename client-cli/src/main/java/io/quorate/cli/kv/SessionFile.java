@@ -136,9 +136,7 @@ final class SessionFile {
         }
     }
 
-    /**
-     * Replaces the file atomically: a reader finds the old or the new token, even after a crash.
-     */
+    /** Replaces the file atomically: a reader finds the old or new token, even after a crash. */
     private static void write(Path path, Token token) throws IOException {
         Path temp = TempFileName.of(path);
         try (var channel = FileChannel.open(temp, CREATE, TRUNCATE_EXISTING, WRITE)) {

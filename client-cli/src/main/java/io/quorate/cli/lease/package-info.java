@@ -1,7 +1,5 @@
 /**
  * {@code kvctl lease}: grants, renews, lists and revokes leases. This package must not know other
- * commands.
- *
- * <p>Start reading at {@code LeaseCommand}.
+ * commands. Start reading at {@code LeaseCommand}.
  */
 package io.quorate.cli.lease;

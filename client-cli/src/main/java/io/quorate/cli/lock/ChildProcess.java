@@ -25,9 +25,7 @@ import java.util.stream.Stream;
  */
 final class ChildProcess {
 
-    /**
-     * The variable with the space-separated fencing tokens of all locks that a process runs under.
-     */
+    /** The variable with the space-separated fencing tokens of all locks a process runs under. */
     private static final String LOCKS = "QUORATE_LOCKS";
 
     private static final Path PROCESSES = Path.of("/proc");
@@ -35,9 +33,7 @@ final class ChildProcess {
     /** How often to look for processes that still run. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /**
-     * How long to wait for a process after SIGKILL. A process blocked on a disk can take longer.
-     */
+    /** How long to wait for a process after SIGKILL. One blocked on a disk can take longer. */
     private static final long KILLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** How long to wait for ended processes to be reaped: some init processes never do it. */
@@ -52,12 +48,7 @@ final class ChildProcess {
         this.fence = fence;
     }
 
-    /**
-     * Starts a command.
-     *
-     * @param input what it reads
-     * @throws IOException if it cannot be started
-     */
+    /** Starts a command that reads from {@code input}. */
     static ChildProcess start(List<String> command, Fence fence, Redirect input)
             throws IOException {
         var builder =
@@ -110,10 +101,7 @@ final class ChildProcess {
         return Files.exists(PROCESSES.resolve(Long.toString(process.pid())));
     }
 
-    /**
-     * Keeps signaling the processes that still run, for up to {@code nanos}. Returns whether all
-     * have exited.
-     */
+    /** Keeps signaling live processes for up to {@code nanos}. Returns whether all have exited. */
     private boolean signalUntilExit(long nanos, Consumer<ProcessHandle> signal) {
         long deadline = System.nanoTime() + nanos;
         while (true) {

@@ -38,7 +38,6 @@ final class LockRunner {
      * @param held "the lock" or "the leadership", for messages
      * @param isHeld whether the lock is still held, by this process's own clock
      * @param lost completes when the lock is lost
-     * @param release releases the lock
      */
     LockRunner(
             String verb,

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class JoinCommandLine {
 
-    /** kvd's default client port, used if no member's addresses can serve as an example. */
+    /** kvd's default client port, used if none can be derived from the members' addresses. */
     private static final int CLIENT_PORT = 7101;
 
     private static final int PEER_PORT = 7201;
@@ -35,10 +35,8 @@ final class JoinCommandLine {
     private JoinCommandLine() {}
 
     /**
-     * The kvd command line for a new member.
-     *
-     * @param peer the address at which the other members reach the node
-     * @param members the current members, whose ports serve as an example
+     * The kvd command line for a new member that the others reach at {@code peer}. The ports of the
+     * current members serve as an example.
      */
     static String command(String name, Address peer, List<Peer> members) {
         List<Peer> others = members.stream().filter(member -> !member.id().equals(name)).toList();

@@ -12,9 +12,7 @@ import io.quorate.client.core.Reason;
 
 import java.util.Optional;
 
-/**
- * Asks a Quorate cluster for the time to live of keys, through a client that reads linearizably.
- */
+/** Asks a Quorate cluster for the time to live of keys, with linearizable reads. */
 final class ClusterTtlLookup implements TtlLookup {
 
     private final KvClient client;

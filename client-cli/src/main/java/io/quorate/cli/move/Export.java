@@ -97,7 +97,7 @@ final class Export {
         lines.flush();
     }
 
-    /** Copies the keys after {@code lastKey}. A quorum keyspace has no revision to read them at. */
+    /** Copies the keys after {@code lastKey}, at one revision unless this is a quorum keyspace. */
     private void copyAfter(Bytes lastKey, ExportWriter lines) throws IOException {
         KvClient reader = isOfRing ? client : KeyCursor.atRevision(latest, head.revision());
         Function<List<KeyValue>, List<Entry>> toEntries =

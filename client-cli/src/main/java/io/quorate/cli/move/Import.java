@@ -47,11 +47,7 @@ final class Import {
     private long expiringKeys;
     private long savedAtNanos;
 
-    /**
-     * Prepares the import of the keys with a prefix.
-     *
-     * @param refused is called for each key that the keyspace cannot take
-     */
+    /** Imports the keys with a prefix. {@code refused} gets those that the keyspace cannot take. */
     Import(
             ImportPolicy policy,
             Bytes prefix,

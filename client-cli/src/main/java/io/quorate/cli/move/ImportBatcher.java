@@ -39,19 +39,14 @@ final class ImportBatcher {
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
 
-    /**
-     * The keys of the sets whose old content this import has already replaced. Later lines for
-     * these keys only add elements.
-     */
+    /** The keys of sets that this import has already replaced. Later lines only add elements. */
     private final Set<Bytes> begunSets = new HashSet<>();
 
     private long waitingBytes;
 
     /**
      * Registers the client for exactly-once writes, so that a transaction with a lost response can
-     * be retried.
-     *
-     * @param settled receives the outcome of each entry, in order, once that is certain
+     * be retried. {@code settled} receives each entry's outcome, in order, once it is certain.
      */
     ImportBatcher(KvClient client, ImportPolicy policy, BiConsumer<Entry, KeyOutcome> settled) {
         this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, client, its));

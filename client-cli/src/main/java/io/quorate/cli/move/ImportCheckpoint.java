@@ -40,8 +40,7 @@ record ImportCheckpoint(Path file, String task, long epoch) {
                 throw invalid(
                         "is the checkpoint of an import with another source, target or options");
             }
-            // Checkpoints from before release 0.4.0 have no epoch (count of restores and
-            // failovers).
+            // Checkpoints before release 0.4.0 have no epoch (count of restores and failovers).
             if (saved.has("epoch") && saved.count("epoch") != epoch) {
                 throw invalid(
                         "is from before a promotion or a sole survivor, which may have lost its"

@@ -12,9 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides which imported keys a keyspace accepts, and which time to live (TTL) each gets.
- *
- * @param fallbackTtl the TTL for keys whose own is unknown or too long
+ * Decides which imported keys a keyspace accepts, and which time to live (TTL) each gets. A key
+ * whose own TTL is unknown or too long gets {@code fallbackTtl}.
  */
 record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
 

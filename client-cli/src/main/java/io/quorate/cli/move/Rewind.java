@@ -30,9 +30,7 @@ final class Rewind {
     enum Action {
         PUT,
         DELETE,
-        /**
-         * The key is left alone because it has a lease. Rewinding a lock could give it two holders.
-         */
+        /** A key with a lease is left alone, because rewinding a lock could give it two holders. */
         LEASED,
         /** The key is left alone because another client has written it since the run began. */
         CONFLICT

@@ -31,11 +31,8 @@ import java.util.function.Consumer;
 final class RewindPlan implements Closeable {
 
     /**
-     * A conditional put or delete.
-     *
-     * @param value empty for a delete
-     * @param modRevision the write is made only if the key still has this revision; 0 if the key
-     *     must be absent
+     * A put, or a delete if {@code value} is empty. It is made only if the key still has {@code
+     * modRevision}; 0 means that the key must be absent.
      */
     record Write(Bytes key, Optional<Bytes> value, long modRevision) {
 

@@ -31,10 +31,7 @@ final class SharedLeases {
         this.leases = leases;
     }
 
-    /**
-     * For each named lease of the import's source, grants a lease with the given time to live,
-     * unless one was granted already.
-     */
+    /** Grants a lease with the given TTL for each named lease of the source that has none yet. */
     void grant(Map<String, Duration> ttls) {
         var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
         known.putAll(ConcurrentCalls.call(missing, name -> grant(ttls.get(name))));

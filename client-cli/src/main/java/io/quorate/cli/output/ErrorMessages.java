@@ -7,10 +7,7 @@ import io.quorate.client.core.Reason;
 
 import java.util.Set;
 
-/**
- * Describes a failure in one line: what went wrong, why, what became of the command, and what to do
- * next.
- */
+/** Describes a failure in one line: what went wrong, why, the command's outcome, and what to do. */
 public final class ErrorMessages {
 
     /** What a reason means, and the exit code of a command that was not done for that reason. */
@@ -18,7 +15,6 @@ public final class ErrorMessages {
 
     private ErrorMessages() {}
 
-    /** Whether the failure is one of authentication or authorization. */
     public static boolean isDenial(KvException why) {
         return why.reason() == Reason.UNAUTHENTICATED || why.reason() == Reason.PERMISSION_DENIED;
     }
@@ -59,10 +55,7 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }
 
-    /**
-     * The reason's name for scripts. A reason that this client does not know is named
-     * PROTOCOL_BROKEN, as in earlier releases.
-     */
+    /** The reason's name for scripts. An unknown one is PROTOCOL_BROKEN, as in earlier releases. */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }
@@ -158,9 +151,7 @@ public final class ErrorMessages {
         return new Summary(ExitCode.UNREACHABLE, description);
     }
 
-    /**
-     * The part of an error message that says whether the command took effect, and what to do now.
-     */
+    /** The part of an error message that says whether the command took effect, and what to do. */
     private static String outcome(String verb, Set<String> options, KvException why) {
         return switch (why.outcome()) {
             case DONE -> "the " + verb + " took effect all the same";

@@ -17,10 +17,7 @@ public final class ExitCode {
     /** The write may have taken effect, or may still do so. */
     public static final int OUTCOME_UNKNOWN = 4;
 
-    /**
-     * Standard input, standard output or a file failed. The message says what became of the
-     * command.
-     */
+    /** Standard input or output, or a file, failed. The message gives the command's outcome. */
     public static final int BROKEN_STREAM = 5;
 
     /** A compare of the transaction did not hold, so the cluster did its {@code else} part. */

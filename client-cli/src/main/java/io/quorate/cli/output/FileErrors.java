@@ -30,10 +30,8 @@ public final class FileErrors {
     }
 
     /**
-     * Fails early if the path is a directory. Java would open it, and fail only later, with a
-     * message that omits the path.
-     *
-     * @throws IOException if the path is a directory
+     * Throws if the path is a directory. Java would open it, and fail only later, with a message
+     * that omits the path.
      */
     public static void checkIsNoDirectory(Path path) throws IOException {
         if (Files.isDirectory(path)) throw new IOException(path + " is a directory");

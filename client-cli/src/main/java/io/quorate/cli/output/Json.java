@@ -117,7 +117,6 @@ public final class Json {
         return endList();
     }
 
-    /** Writes a number with the given number of decimal places. */
     public Json field(String name, double value, int decimals) {
         String digits = String.format(Locale.ROOT, "%." + decimals + "f", value);
         return write(() -> generator.writeFieldName(name))
@@ -136,7 +135,6 @@ public final class Json {
         return objects(name, values, value -> field("value", value));
     }
 
-    /** Writes the header of a response as the field {@code header}. */
     public Json header(Header header) {
         object("header")
                 .field("cluster_id", HexFormat.of().toHexDigits(header.clusterId()))
@@ -152,9 +150,7 @@ public final class Json {
         return end();
     }
 
-    /**
-     * Writes the group's number as the field {@code group}. Group 1, the default, gets no field.
-     */
+    /** Writes the number as the field {@code group}. Group 1, the default, gets no field. */
     public Json group(int number) {
         return number == Groups.FIRST ? this : field("group", number);
     }
@@ -183,10 +179,7 @@ public final class Json {
         }
     }
 
-    /**
-     * The JSON text. Escapes lone surrogates, which have no UTF-8 form and which Jackson does not
-     * escape.
-     */
+    /** The JSON text. Escapes lone surrogates (Jackson does not), as they have no UTF-8 form. */
     @Override
     public String toString() {
         write(generator::flush);

@@ -8,11 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replaces a reason's usual error message where that would mislead.
- *
- * @param marker the text in the member's message that identifies the case
- * @param description what went wrong
- * @param advice what to do now
+ * Replaces a reason's usual error message where that would mislead. {@code marker} is the text in
+ * the member's message that identifies the case.
  */
 record SpecialErrorMessage(Reason reason, String marker, String description, String advice) {
 

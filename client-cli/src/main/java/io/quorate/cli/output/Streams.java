@@ -21,9 +21,6 @@ import java.util.Map;
  * which would swallow failures.
  *
  * @param err messages for people, always in UTF-8; the writer of a message flushes it
- * @param inIsTerminal whether a person types standard input
- * @param outIsTerminal whether a person reads standard output
- * @param errIsTerminal whether a person reads standard error
  * @param environment the environment variables
  */
 public record Streams(
@@ -37,7 +34,6 @@ public record Streams(
 
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    /** The standard streams and the environment of this process. */
     public static Streams ofProcess() {
         var err = new FileOutputStream(FileDescriptor.err);
         return new Streams(
@@ -56,10 +52,7 @@ public record Streams(
         return Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
     }
 
-    /**
-     * Whether a descriptor is a terminal. Tries /proc first, as {@code System.console} loads
-     * slowly.
-     */
+    /** Whether a descriptor is a terminal. Tries /proc first, as System.console loads slowly. */
     @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
     private static boolean isTerminal(int descriptor) {
         try {
@@ -118,7 +111,6 @@ public record Streams(
         }
     }
 
-    /** Flushes the output to the operating system. */
     public void flush() throws BrokenStream {
         try {
             out.flush();

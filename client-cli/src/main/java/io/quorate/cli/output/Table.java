@@ -6,7 +6,6 @@ import java.util.List;
 /** A table of text, as wide as its cells need. It is coloured only on a terminal. */
 public final class Table {
 
-    /** Whether a row shows something good or bad. */
     public enum Tone {
         PLAIN(""),
         GOOD("\u001b[32m"),

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Runs commands, one a line. Each does the same as a kvctl process, but the connections stay open.
- * Used by one thread.
- */
+/** Runs one kvctl command per line, and keeps the connections open. Used by one thread. */
 public final class Shell {
 
     interface Lines {
@@ -43,10 +40,7 @@ public final class Shell {
     private final Clients clients;
     private final OnFailure onFailure;
 
-    /**
-     * @param defaults default values for every command's options, keyed by the option's environment
-     *     variable
-     */
+    /** {@code defaults} has defaults for all commands' options, keyed by environment variable. */
     Shell(
             Runner runner,
             Streams streams,

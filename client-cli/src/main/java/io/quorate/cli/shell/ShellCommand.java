@@ -67,10 +67,7 @@ public final class ShellCommand extends KvctlCommand {
     private final Shell.Runner runner;
     private final Function<Streams, CommandLine> commandTree;
 
-    /**
-     * @param runner runs each command of the shell
-     * @param commandTree builds kvctl with all its subcommands, for completion
-     */
+    /** {@code commandTree} builds kvctl with all its subcommands, for completion. */
     public ShellCommand(Shell.Runner runner, Function<Streams, CommandLine> commandTree) {
         this.runner = runner;
         this.commandTree = commandTree;

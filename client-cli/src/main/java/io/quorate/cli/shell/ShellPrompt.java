@@ -31,7 +31,6 @@ final class ShellPrompt implements Shell.Lines {
     /** JLine's patterns for the lines to keep out of the history, since they may hold values. */
     private static final String WITH_VALUES = "*put*:*txn*";
 
-    /** Which typed lines are saved. */
     enum History {
         all,
         no_values,
@@ -48,10 +47,7 @@ final class ShellPrompt implements Shell.Lines {
     private final LineReader reader;
     private volatile Interruption current = new Interruption();
 
-    /**
-     * @param commands the commands that completion offers
-     * @param file the history file; if empty, the history is not saved
-     */
+    /** Offers {@code commands} for completion. Saves the history in {@code file}, if given. */
     ShellPrompt(Terminal terminal, CommandSpec commands, History history, Optional<Path> file) {
         this.commands = commands;
         var builder =

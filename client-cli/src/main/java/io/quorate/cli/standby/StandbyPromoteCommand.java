@@ -166,7 +166,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         streams.flush();
     }
 
-    /** The members of the site that the promotion removes. */
+    /** The site's members that will not be voters after the promotion, which removes them. */
     private List<String> leftOut(Standby.Promotion plan, Standby.Status status) {
         return members(status)
                 .map(Standby.Member::id)

@@ -1,5 +1,2 @@
-/**
- * {@code kvctl standby}: the sites of a cluster, the switchover, and the promotion of a standby
- * site.
- */
+/** {@code kvctl standby}: a cluster's sites, the switchover, and promoting a standby site. */
 package io.quorate.cli.standby;

@@ -24,9 +24,7 @@ import java.util.Optional;
  */
 public record ClusterHealth(boolean serves, String leader, List<String> problems) {
 
-    /**
-     * The most revisions by which a healthy member may lag, given the writes in flight under load.
-     */
+    /** The most revisions that a healthy member may lag, given the writes in flight under load. */
     private static final long LAG_REVISIONS_MAX = 10_000;
 
     private static final String LOST_DISK = "has lost its data directory";

@@ -12,16 +12,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The cluster's membership as its best-informed member sees it. That is the leader of the latest
  * term or, without a leader, the member that has committed most.
- *
- * @param best the status of that member
  */
 public record ClusterView(MemberStatus best) {
 
-    /**
-     * Asks the endpoints, and the members that they name.
-     *
-     * @throws KvException if no member answers
-     */
+    /** Asks the endpoints and the members that they name. Throws KvException if none answers. */
     public static ClusterView fetch(KvClient client, List<String> endpoints) {
         return new ClusterView(
                 MemberStatuses.require(client, endpoints).mostUpToDate().orElseThrow());

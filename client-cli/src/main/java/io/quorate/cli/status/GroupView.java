@@ -18,11 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/**
- * One group, as all members that answer see it.
- *
- * @param byMember each member's status, by its id; at least one
- */
+/** One group, as the members that answer (at least one) see it. The map's keys are member ids. */
 public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
     /** Fetches the groups from the members that answered, in order. Old releases list no groups. */
@@ -36,9 +32,8 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
     }
 
     /**
-     * Discovers the members from the given endpoints, and fetches their groups.
-     *
-     * @throws KvException if no member lists its groups
+     * Discovers the members from the given endpoints, and fetches their groups. Throws a {@link
+     * KvException} if no member lists its groups.
      */
     public static List<GroupView> require(KvClient client, List<String> endpoints) {
         List<GroupView> all = fetch(client, MemberStatuses.fetch(client, endpoints));

@@ -20,11 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/**
- * The status of all members that can be found from some endpoints.
- *
- * @param rows in the order in which kvctl asked
- */
+/** The status of all members that can be found from some endpoints, in the order kvctl asked. */
 public record MemberStatuses(List<Row> rows) {
 
     private static final Comparator<MemberStatus> PROGRESS =
@@ -83,11 +79,7 @@ public record MemberStatuses(List<Row> rows) {
                 cluster.rows.stream().filter(one -> !cluster.isNoMember(one)).toList());
     }
 
-    /**
-     * Like {@code fetch}, but at least one member must answer.
-     *
-     * @throws KvException if none does
-     */
+    /** Like {@code fetch}, but throws a {@code KvException} if no member answers. */
     public static MemberStatuses require(KvClient client, List<String> endpoints) {
         MemberStatuses cluster = fetch(client, endpoints);
         if (!cluster.anyResponded()) throw cluster.rows.getFirst().failure().orElseThrow();
@@ -163,7 +155,6 @@ public record MemberStatuses(List<Row> rows) {
         return List.copyOf(byId.values());
     }
 
-    /** The statuses of the members that answered. */
     public List<MemberStatus> statuses() {
         return rows.stream().flatMap(one -> one.status().stream()).toList();
     }

@@ -45,10 +45,7 @@ final class MemberTable {
                 .column("LAG", (_, status) -> cluster.lag(status));
     }
 
-    /**
-     * Adds the address column. Every table needs it, because the row of a member that is down shows
-     * its address there.
-     */
+    /** Adds the address column. Every table needs it to identify a member that is down. */
     MemberTable address() {
         return column(ADDRESS, (row, _) -> row.address());
     }

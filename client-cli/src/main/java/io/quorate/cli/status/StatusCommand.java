@@ -86,10 +86,7 @@ public final class StatusCommand extends Subcommand {
         GroupView.print(groups, streams);
     }
 
-    /**
-     * Prints the members' build commits, for terminals only. Scripts use {@code build_commit} in
-     * JSON.
-     */
+    /** Prints members' build commits, only on a terminal. Scripts use JSON's build_commit. */
     private static void printBuildCommits(MemberStatuses cluster, Streams streams)
             throws IOException {
         Map<String, List<String>> members = new LinkedHashMap<>();

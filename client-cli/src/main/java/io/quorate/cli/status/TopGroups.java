@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of groups in {@code kvctl top}. It is left out if there is only group 1.
- *
- * @param rates entries per second by group number, for the groups that the previous refresh had too
+ * The table of groups in {@code kvctl top}, left out if there is only group 1. {@code rates} has
+ * entries per second by group number, for groups that the previous refresh had too.
  */
 record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 

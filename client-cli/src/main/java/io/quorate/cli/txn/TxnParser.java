@@ -21,9 +21,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Parses the text form of a transaction: {@code if} and its compares, then {@code then} and {@code
- * else} with their operations. Statements are separated by new lines or semicolons. {@code kvctl
- * txn --help} shows the syntax.
+ * Parses a transaction's text: {@code if} with compares, then {@code then} and {@code else} with
+ * operations. New lines or semicolons separate statements. See {@code kvctl txn --help}.
  */
 final class TxnParser {
 

@@ -18,11 +18,7 @@ import java.util.List;
  */
 final class TxnTokenizer {
 
-    /**
-     * The words of one statement.
-     *
-     * @param line its line number, from 1
-     */
+    /** The words of one statement, and its line number, from 1. */
     record Statement(int line, List<String> words) {
 
         int size() {

@@ -17,10 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/**
- * Sends several operations of one client without waiting for responses between them. Owned by one
- * thread.
- */
+/** Sends several operations of one client without awaiting responses. Owned by one thread. */
 final class BurstClient {
 
     /** The prefix of the keys that pipelines use, one for each client. */

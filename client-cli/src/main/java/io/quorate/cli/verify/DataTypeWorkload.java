@@ -86,9 +86,8 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Reads all keys at the end of a run, so that a lost write shows in the history.
-     *
-     * @throws io.quorate.client.KvException if the read failed
+     * Reads all keys at the end of a run, so that a lost write shows in the history. Throws {@code
+     * KvException} if the read failed.
      */
     public void readAll(Kv store, int replicas) {
         long begun = System.nanoTime();

@@ -16,20 +16,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The verdict of one checker on a history.
- *
- * @param checker the checker's name in the report
- */
+/** One checker's verdict on a history. {@code checker} is its name in the report. */
 public record Finding(String checker, Verdict verdict) {
 
     /** Operations in a session are checked for all four session guarantees, others for none. */
     private static final Promises IN_SESSIONS = (operation, _) -> operation.session() != 0;
 
     /**
-     * The findings of all checkers that a model includes.
-     *
-     * @throws IllegalArgumentException if a checker cannot check the history
+     * The findings of all checkers that a model includes. Throws {@code IllegalArgumentException}
+     * if a checker cannot check the history.
      */
     public static List<Finding> of(History history, Model model) {
         return of(history, model, Linearizability.STEPS_MAX_DEFAULT);
@@ -40,8 +35,7 @@ public record Finding(String checker, Verdict verdict) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // Use the revisions to narrow the linearizability search only if the revision order
-            // check passed.
+            // Narrow the linearizability search by revisions only if their order check passed.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)
@@ -87,7 +81,6 @@ public record Finding(String checker, Verdict verdict) {
                 .toList();
     }
 
-    /** The worst of all verdicts. */
     public static Verdict worst(List<Finding> findings) {
         return findings.stream().map(Finding::verdict).reduce(Verdict::and).orElseThrow();
     }

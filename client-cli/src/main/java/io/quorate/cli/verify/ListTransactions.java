@@ -69,8 +69,7 @@ record ListTransactions(Function<String, Bytes> keys, long lease) {
         try {
             result = kv.txn(new Txn(List.of(), reads, List.of()));
         } catch (KvException _) {
-            // The read failed before any write was sent, so the transaction certainly had no
-            // effect.
+            // The read failed before any write was sent, so the transaction had no effect.
             return Optional.of(new Outcome.Fail());
         }
         Map<Bytes, Bytes> values = new HashMap<>();

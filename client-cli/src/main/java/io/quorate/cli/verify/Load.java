@@ -4,9 +4,7 @@ package io.quorate.cli.verify;
 public enum Load {
     /** Only the small requests of the workload's clients. */
     NORMAL(50),
-    /**
-     * Adds an {@link OverloadGenerator}, and makes every other write of {@link BurstClient} large.
-     */
+    /** Adds an {@link OverloadGenerator}. Every second write of {@link BurstClient} is large. */
     OVERLOAD(2);
 
     private final int singleRequests;
@@ -15,10 +13,7 @@ public enum Load {
         this.singleRequests = singleRequests;
     }
 
-    /**
-     * How many ordinary requests a client sends between two special scenarios, such as a burst of
-     * writes or taking a lock.
-     */
+    /** How many ordinary requests a client sends between scenarios like write bursts or locks. */
     int singleRequests() {
         return singleRequests;
     }

@@ -9,10 +9,8 @@ import io.quorate.verify.order.FenceOrder;
 import java.time.Duration;
 
 /**
- * Takes a run's lock and writes with its fencing token: while it holds the lock, and once more
- * afterwards, like a holder that was paused.
- *
- * @param number the client's number in the history
+ * Takes a workload's lock and writes with its fencing token: while it holds the lock, and once more
+ * afterwards, like a holder that was paused. {@code number} identifies the client in the history.
  */
 record LockClient(
         int number, KvClient client, OperationExecutor executor, WorkloadRecorder recorder) {

@@ -86,9 +86,7 @@ final class MemberClients implements AutoCloseable {
 
     private final List<Member> members = new ArrayList<>();
 
-    /**
-     * Opens the clients, with the credentials and options of {@code client} but a short timeout.
-     */
+    /** Opens clients with the credentials and options of {@code client} but a short timeout. */
     MemberClients(KvClient client, List<String> addresses) {
         Duration whole = Duration.ofNanos(client.options().timeoutNanos());
         Duration timeout = whole.compareTo(READ_TIMEOUT) < 0 ? whole : READ_TIMEOUT;

@@ -41,7 +41,6 @@ final class OperationExecutor {
         this.lists = new ListTransactions(this::key, lease);
     }
 
-    /** How many reads each member answered. */
     Map<String, Long> readsByNode() {
         return readsByNode;
     }

@@ -85,9 +85,7 @@ final class OperationGenerator {
         }
     }
 
-    /**
-     * The final reads of a run. They cover every key, so that a lost write shows in the history.
-     */
+    /** A run's final reads. They cover every key, so that a lost write shows in the history. */
     static List<Invocation> last(int registers, ListNames lists) {
         List<Invocation> reads = new ArrayList<>(ranges());
         for (int i = 0; i < registers; i++) {

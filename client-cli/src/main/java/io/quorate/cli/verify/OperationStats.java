@@ -14,10 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Counts the outcomes of one kind of operation.
- *
- * @param kind such as {@code put}
- * @param latencies of the operations that succeeded, in nanoseconds
+ * Counts the outcomes of one kind of operation, such as {@code put}. The latencies are those of the
+ * successful ones, in nanoseconds.
  */
 record OperationStats(String kind, long ok, long fail, long unknown, Histogram latencies) {
 
@@ -51,9 +49,7 @@ record OperationStats(String kind, long ok, long fail, long unknown, Histogram l
         return new OperationStats(kind, ok, fail, operations.size() - ok - fail, latencies);
     }
 
-    /**
-     * The latency in milliseconds that this percentage of the successful operations did not exceed.
-     */
+    /** The latency of the successful operations at this percentile, in milliseconds. */
     double millisAt(double percentile) {
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }

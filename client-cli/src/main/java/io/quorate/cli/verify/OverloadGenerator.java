@@ -46,10 +46,7 @@ final class OverloadGenerator implements AutoCloseable {
         }
     }
 
-    /**
-     * Pads a transaction to 768 KiB without changing its effect: the padding is in a branch that
-     * never runs.
-     */
+    /** Pads a transaction to 768 KiB, in a branch that never runs, so its effect is the same. */
     static Txn padded(Txn txn, OperationExecutor store) {
         List<Txn.Operation> success = new ArrayList<>(txn.success());
         success.add(new Txn.Nested(Txn.when().otherwise(Txn.put(store.key("padding"), PADDING))));

@@ -47,11 +47,7 @@ final class QuorumWorkloadClient {
     /** The values that this client last saw in a key. A write with the context replaces them. */
     private record Known(String key, List<String> values, KeyContext context) {}
 
-    /**
-     * Reads a key, writes it, or both.
-     *
-     * @throws KvException if a request failed
-     */
+    /** Reads a key, writes it, or both. Throws a {@link KvException} if a request failed. */
     void work(String key) {
         switch (random.nextInt(10)) {
             case 0 -> put(new Known(key, List.of(), KeyContext.NONE));
@@ -63,9 +59,8 @@ final class QuorumWorkloadClient {
     }
 
     /**
-     * Makes one call to the counters or the sets of another keyspace, outside the session.
-     *
-     * @throws KvException if it failed
+     * Makes one call to the counters or the sets of another keyspace, outside the session. Throws
+     * {@code KvException} if it fails.
      */
     void work(String keyspace, DataTypeWorkload workload) {
         int replicas = 1 + random.nextInt(copies);

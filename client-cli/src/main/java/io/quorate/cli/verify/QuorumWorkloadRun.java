@@ -33,10 +33,7 @@ import java.util.stream.IntStream;
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
-    /**
-     * After every this many operations, the workload replaces its oldest key with a new one, so
-     * that no key's history grows without bound.
-     */
+    /** The oldest key is replaced after every this many operations, to bound each key's history. */
     private static final int OPERATIONS_PER_KEY = 100;
 
     /** How long the replicas may take to agree when the clients have ended. */
@@ -52,9 +49,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     private static final Optional<String> NO_MAJORITY =
             Optional.of("no majority answered the last read");
 
-    /**
-     * A keyspace of counters or of sets. {@code promise} is the name of its check in the report.
-     */
+    /** A keyspace of counters or of sets. {@code promise} names its check in the report. */
     private record DataType(String keyspace, String promise, DataTypeWorkload workload) {}
 
     private final List<DataType> dataTypes = new CopyOnWriteArrayList<>();
@@ -88,9 +83,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         }
     }
 
-    /**
-     * Creates a keyspace of counters or sets, unless the cluster's release does not support them.
-     */
+    /** Creates a keyspace of counters or sets, if the cluster's release supports them. */
     private void addDataType(
             String suffix, String promise, QuorumSettings.Conflict type, int copies) {
         String name = keyspace + "-" + suffix;
@@ -154,8 +147,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
                 read.accept(r);
                 return r;
             } catch (KvException unanswered) {
-                // Too few replicas answered. Try the read again with a quorum that is smaller by
-                // one.
+                // Too few replicas answered. Retry the read with a quorum smaller by one.
             }
         }
         return 0;

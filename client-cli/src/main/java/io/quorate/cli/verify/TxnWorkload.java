@@ -45,11 +45,8 @@ public final class TxnWorkload {
     private final AtomicLong audits = new AtomicLong();
 
     /**
-     * Prepares a workload.
-     *
-     * @param keyspaces at least two consensus keyspaces
-     * @param prefix the prefix of all keys of the workload
-     * @param keys how many accounts and lists each keyspace has
+     * Prepares a workload on at least two consensus keyspaces, each with {@code keys} accounts and
+     * lists. All keys begin with the prefix.
      */
     public TxnWorkload(List<String> keyspaces, String prefix, int keys) {
         this.accounts = new Accounts(keyspaces, prefix + "a/", keys);
@@ -68,10 +65,8 @@ public final class TxnWorkload {
     }
 
     /**
-     * Does one operation.
-     *
-     * @param client the caller's number in the history; each number has one operation at a time
-     * @throws KvException if it was not done, or its outcome is unknown
+     * Does one operation. {@code client} is the caller's number in the history, and runs one
+     * operation at a time. Throws {@code KvException} if it failed or its outcome is unknown.
      */
     public void work(KvClient store, int client, RandomGenerator random) {
         switch (random.nextInt(10)) {

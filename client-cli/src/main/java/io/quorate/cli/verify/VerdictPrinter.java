@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Prints what the checkers of {@code kvctl verify} have found.
- *
- * @param excerpt the operations to show with an anomaly
+ * Prints what the checkers of {@code kvctl verify} have found. {@code excerpt} gives the operations
+ * to show with an anomaly.
  */
 record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>> excerpt) {
 
@@ -68,7 +67,6 @@ record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>>
         return line.length() <= LINE_MAX ? line : line.substring(0, LINE_MAX) + " ...";
     }
 
-    /** Begins the JSON object of a report. */
     Json beginJson(Model model) {
         var json = new Json().object().field("holds", Finding.worst(findings).holds());
         return json.field("model", model.toString());

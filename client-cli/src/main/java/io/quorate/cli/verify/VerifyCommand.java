@@ -276,8 +276,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         }
         var unread = all.stream().flatMap(rounds -> rounds.unread().stream()).distinct();
         unread.forEach(address -> printNote(address + " did not answer the last reads."));
-        // If a test round failed to start, throw its error, unless a violated guarantee was found,
-        // which matters more.
+        // Throw the error of a round that failed to start, unless a violation was found.
         if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
         return code;
     }
@@ -309,7 +308,6 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         return print(report);
     }
 
-    /** Prints a report, and returns its exit code. */
     private int print(VerifyReport report) throws IOException {
         if (report.history().operations().stream().noneMatch(Operation::isOk)) {
             printNote("no request was answered, so there is nothing to check.");

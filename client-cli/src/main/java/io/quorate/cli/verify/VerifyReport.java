@@ -49,10 +49,7 @@ record VerifyReport(
                 heading, keyspace, Optional.of(round), seen, settings.model(), findings);
     }
 
-    /**
-     * Checks a saved history. Throws {@link IllegalArgumentException} if a checker cannot handle
-     * that history.
-     */
+    /** Checks a saved history. Throws {@link IllegalArgumentException} if a checker cannot. */
     static VerifyReport ofFile(Path file, History seen, Model model) {
         String heading = file + ": " + seen.size() + " operations, held to " + model;
         var findings =

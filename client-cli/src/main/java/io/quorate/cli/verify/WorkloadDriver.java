@@ -21,22 +21,15 @@ import java.util.function.Supplier;
 
 /**
  * What all workloads of {@code kvctl verify} share: concurrent clients that run until the time is
- * over, the history is full, or somebody calls {@link #stop}.
- *
- * @param <R> the result of a run
+ * over, the history is full, or somebody calls {@link #stop}. {@code R} is a run's result.
  */
 public abstract class WorkloadDriver<R> {
 
-    /** The pause of a client after a failure. */
     private static final long PAUSE_NANOS = 100_000_000;
 
     interface ClientFactory {
 
-        /**
-         * Creates a task that runs one step of a client. The driver runs it again and again.
-         *
-         * @param number the client's number, from 1
-         */
+        /** Creates one step of a client, which the driver repeats. Clients are numbered from 1. */
         Runnable create(int number, SplittableRandom random);
     }
 
@@ -54,9 +47,8 @@ public abstract class WorkloadDriver<R> {
     }
 
     /**
-     * Runs the workload, and then deletes its keys or keyspaces.
-     *
-     * @throws KvException if the run could not begin
+     * Runs the workload, then deletes its keys or keyspaces. Throws a {@link KvException} if the
+     * run could not begin.
      */
     public abstract R run();
 
@@ -84,9 +76,8 @@ public abstract class WorkloadDriver<R> {
     }
 
     /**
-     * Runs each client on its own thread, and waits until all have ended.
-     *
-     * @throws CompletionException if a client has crashed
+     * Runs each client on its own thread, and waits for all. Throws {@code CompletionException} if
+     * one has crashed.
      */
     final void runClients(ClientFactory factory) {
         await(startClients(factory));

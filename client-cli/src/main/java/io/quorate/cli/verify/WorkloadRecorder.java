@@ -27,7 +27,6 @@ final class WorkloadRecorder {
         return recorder.invoked(sinceStart(), client, session, sequence, invocation);
     }
 
-    /** Records an outcome, and returns it. */
     Outcome end(int id, Outcome outcome) {
         recorder.completed(sinceStart(), id, outcome);
         return outcome;

@@ -21,10 +21,8 @@ final class WorkloadRounds {
     private static final Duration TIME_MIN = Duration.ofSeconds(2);
 
     /**
-     * The last round. All guarantees held in the earlier ones.
-     *
-     * @param number from 1
-     * @param earlierOperations how many operations the earlier rounds had
+     * The last round, numbered from 1. All guarantees held in the earlier rounds, which had {@code
+     * earlierOperations} operations.
      */
     record Last(
             int number,

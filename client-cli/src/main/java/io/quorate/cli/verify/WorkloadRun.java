@@ -118,23 +118,16 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         throw failed;
     }
 
-    /** How many reads each member answered. */
     public Map<String, Long> readsByNode() {
         return readsByNode;
     }
 
-    /**
-     * The addresses of the members whose data is unchecked, because the final reads from them
-     * failed.
-     */
+    /** The addresses of the members whose data is unchecked, because their final reads failed. */
     public List<String> unread() {
         return List.copyOf(unread);
     }
 
-    /**
-     * Grants the lease to which the run's keys are attached. A retry is safe: a duplicate lease
-     * stays unused, and expires.
-     */
+    /** Grants the lease for the run's keys. A retry is safe: an unused duplicate just expires. */
     private long grantLease() {
         for (int attempt = 1; ; attempt++) {
             try {

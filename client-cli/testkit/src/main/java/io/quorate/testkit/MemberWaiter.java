@@ -27,9 +27,8 @@ final class MemberWaiter {
     }
 
     /**
-     * Polls until the request yields a value. Fails if a member exits or the time runs out.
-     *
-     * @param wanted what is waited for, for the error message
+     * Polls until the request yields a value. Fails if a member exits or the time runs out, with a
+     * message that names what was {@code wanted}.
      */
     static <T> T await(String wanted, List<Node> nodes, Supplier<Optional<T>> request) {
         long end = System.nanoTime() + DEADLINE.toNanos();

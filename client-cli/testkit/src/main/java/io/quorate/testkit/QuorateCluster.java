@@ -201,10 +201,7 @@ public final class QuorateCluster implements AutoCloseable {
         paused.remove(node);
     }
 
-    /**
-     * Shuts a member down gracefully, as SIGTERM does: a leader first transfers its leadership. Its
-     * data stays.
-     */
+    /** Stops a member as SIGTERM does: a leader first transfers its leadership. Its data stays. */
     public void stop(int number) {
         resume(number);
         Node node = node(number);

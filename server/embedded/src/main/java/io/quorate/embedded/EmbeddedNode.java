@@ -113,10 +113,7 @@ public final class EmbeddedNode implements AutoCloseable {
         return run.ended().minimalCompletionStage();
     }
 
-    /**
-     * Shuts the node down gracefully, and waits for that. A leader first transfers its leadership.
-     * The data stays.
-     */
+    /** Stops the node gracefully, and waits. A leader first transfers leadership. Data stays. */
     @Override
     public void close() {
         run.shutDown();

@@ -8,10 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/**
- * A file accessed through its channel. Its thread must not be interrupted, because that would close
- * the channel.
- */
+/** A file accessed through its channel. Never interrupt its thread: that closes the channel. */
 record ChannelFile(Path path, FileChannel channel) implements DiskFile {
 
     @Override
@@ -29,9 +26,7 @@ record ChannelFile(Path path, FileChannel channel) implements DiskFile {
         }
     }
 
-    /**
-     * The JDK has no exception types for ENOSPC and EDQUOT, so this looks at the system's message.
-     */
+    /** Checks the system's message, as the JDK has no exception types for ENOSPC and EDQUOT. */
     private static boolean isDiskFull(IOException e) {
         String message = String.valueOf(e.getMessage());
         return message.contains("No space left") || message.contains("quota exceeded");

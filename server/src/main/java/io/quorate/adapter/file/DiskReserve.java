@@ -20,10 +20,7 @@ import java.util.function.LongSupplier;
  */
 public final class DiskReserve {
 
-    /**
-     * The free space to keep in reserve, in bytes: enough for several flushes and a compaction
-     * between them.
-     */
+    /** The free space to reserve: enough for several flushes and a compaction between them. */
     public static final long BYTES = 128L << 20;
 
     /** Extra free space needed before writes resume, so that the node does not flap. */
@@ -76,7 +73,6 @@ public final class DiskReserve {
         return free == 0 && place.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
     }
 
-    /** Checks whether the reserved space is still free. */
     boolean isAvailable() {
         isAvailable = freeBytes.getAsLong() >= (isAvailable ? BYTES : BYTES + MARGIN_BYTES);
         return isAvailable;

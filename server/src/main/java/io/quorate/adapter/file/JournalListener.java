@@ -5,19 +5,12 @@ import io.quorate.replica.journal.JournalResponses;
 /** Receives the journal thread's results. Runs on that thread, so it must only enqueue. */
 public interface JournalListener extends JournalResponses {
 
-    /**
-     * The journal has failed. It writes and acknowledges nothing more, and the process must end.
-     * This is the last call.
-     */
+    /** The last call: the journal writes and acknowledges nothing more. The process must end. */
     void failed(Throwable cause);
 
     /**
-     * Reports a journal batch that is durable and acknowledged.
-     *
-     * @param persists the number of write requests in the batch
-     * @param bytes the size of its records
-     * @param writeNanos how long the append took
-     * @param syncNanos how long the fsync took
+     * Reports a journal batch that is durable and acknowledged: its number of write requests, the
+     * size of its records, and how long the append and the fsync took.
      */
     void wrote(int persists, long bytes, long writeNanos, long syncNanos);
 }

@@ -38,10 +38,8 @@ public final class JournalThread implements AutoCloseable {
     private volatile boolean isHalted;
 
     /**
-     * Takes ownership of the journal. Nothing happens before {@link #start}.
-     *
-     * @param reserve the free space kept for the store; with less, the journal acts as on a full
-     *     disk
+     * Takes ownership of the journal. Nothing happens before {@link #start}. With less free space
+     * than the store's {@code reserve}, the journal acts as on a full disk.
      */
     public JournalThread(Journal journal, DiskReserve reserve, JournalListener listener) {
         this.journal = journal;
@@ -104,10 +102,7 @@ public final class JournalThread implements AutoCloseable {
         for (Request next = queue.poll(); next != null; next = queue.poll()) work.take(next);
     }
 
-    /**
-     * Writes at most one batch and serves at most one read of stored entries. Returns false if
-     * idle.
-     */
+    /** Writes at most one batch and serves at most one read of entries. Returns false if idle. */
     private boolean turn() throws IOException, JournalCorruptException {
         preallocator.fault().ifPresent(JournalThread::fail);
         work.pollPreallocator();

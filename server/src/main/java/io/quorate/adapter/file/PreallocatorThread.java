@@ -38,9 +38,7 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
     private volatile Throwable fault;
     private long uncheckedBytes;
 
-    /**
-     * @param wake called when there is a result
-     */
+    /** {@code wake} is called when there is a result. */
     PreallocatorThread(SegmentAllocator allocator, DiskReserve reserve, Runnable wake) {
         this.allocator = allocator;
         this.reserve = reserve;

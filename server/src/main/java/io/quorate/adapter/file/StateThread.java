@@ -103,9 +103,8 @@ public final class StateThread implements StateWorker.TaskRunner {
     }
 
     /**
-     * Runs a task on the state directories.
-     *
-     * @param then gets the result on this thread; empty if it failed
+     * Runs a task on the state directories. {@code then} gets the result on this thread; empty if
+     * the task failed.
      */
     public <T> void submit(Task<T> task, Consumer<Optional<T>> then) {
         post(
@@ -148,9 +147,8 @@ public final class StateThread implements StateWorker.TaskRunner {
     }
 
     /**
-     * Waits for the current work, and then closes the state directories.
-     *
-     * @return false if the work takes longer; the state directories are then still open
+     * Waits for the current work, then closes the state directories. On a timeout it returns false
+     * and leaves them open.
      */
     public boolean closeDirectories(Duration timeout, Flush flush) throws IOException {
         if (!hasEndedWithin(timeout)) return false;

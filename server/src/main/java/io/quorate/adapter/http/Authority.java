@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Authority {
 
-    /** The permission that a page requires. */
     enum Permission {
         SIGNED_IN,
         OBSERVE
@@ -18,10 +17,8 @@ public interface Authority {
     boolean areUsersOn();
 
     /**
-     * Checks the caller's permission, and returns its user name. A caller without credentials is
-     * the user anonymous.
-     *
-     * @param path the page, for the audit log
+     * Checks the caller's permission, and returns its user name: anonymous if it has no
+     * credentials. {@code path} is the page, for the audit log.
      */
     CompletionStage<String> admit(Visitor visitor, Permission permission, String path);
 

@@ -16,9 +16,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private int open;
     private volatile long refused;
 
-    /**
-     * @param evict closes an old connection to make room; returns false if it found none
-     */
+    /** {@code evict} closes an old connection to make room, or returns false if it finds none. */
     ConnectionLimit(int connectionsMax, BooleanSupplier evict) {
         this.evict = evict;
         this.connectionsMax = connectionsMax;

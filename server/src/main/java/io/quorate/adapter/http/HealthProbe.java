@@ -15,11 +15,7 @@ public interface HealthProbe {
 
         record Yes() implements Result {}
 
-        /**
-         * The check failed.
-         *
-         * @param why the reason, as one line for an operator
-         */
+        /** The check failed; {@code why} is one line for an operator. */
         record No(String why) implements Result {}
     }
 }

@@ -43,10 +43,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean busy;
     private boolean isEncrypted;
 
-    /**
-     * The number of the current request. A late response compares its own number with it, to detect
-     * that its request is over.
-     */
+    /** The current request's number, by which a late response detects that its request is over. */
     private long exchange;
 
     HttpConnection(HttpRouter router, EventStreams streams, HttpLimits limits) {

@@ -18,12 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An HTTP response before it is encoded.
- *
- * @param status the status code
- * @param contentType the type of the body
- * @param text the body
- * @param allowed the Allow header; empty unless the request's method was refused
+ * An HTTP response before it is encoded. {@code text} is the body. {@code allowed} is the Allow
+ * header; empty unless the request's method was refused.
  */
 record HttpReply(HttpResponseStatus status, String contentType, String text, String allowed) {
 

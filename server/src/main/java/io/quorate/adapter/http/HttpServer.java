@@ -54,11 +54,7 @@ public record HttpServer(EventLoopGroup thread, Channel listener, ConnectionLimi
             Authority authority,
             boolean areMetricsOpen) {}
 
-    /**
-     * Opens the server.
-     *
-     * @throws IOException if the address is not available; nothing is then open
-     */
+    /** Opens the server. If the address is not available, throws and leaves nothing open. */
     public static HttpServer open(
             InetSocketAddress address, TlsPort tls, Pages pages, HttpLimits limits)
             throws IOException {

@@ -12,10 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Locale;
 
-/**
- * Writes one JSON value, field by field. A call that would produce invalid nesting throws {@link
- * IllegalStateException}.
- */
+/** Writes one JSON value, field by field. Invalid nesting throws {@link IllegalStateException}. */
 public final class JsonText {
 
     private static final JsonFactory FACTORY =
@@ -58,7 +55,6 @@ public final class JsonText {
         return write(generator::writeEndArray);
     }
 
-    /** Writes a string as an element of a list. */
     public JsonText element(String value) {
         return write(() -> generator.writeString(value));
     }

@@ -22,9 +22,7 @@ public final class OriginPolicy {
 
     private final Set<String> names = new TreeSet<>(Set.of("localhost"));
 
-    /**
-     * @param own the names of the node, in lower case
-     */
+    /** Takes the node's own names, in lower case. */
     public OriginPolicy(Collection<String> own) {
         names.addAll(own);
     }
@@ -59,9 +57,8 @@ public final class OriginPolicy {
     }
 
     /**
-     * Whether a request may change keys, which only a web page served by this server may do.
-     * Browsers send an Origin header with every POST, so a request without one is not from that
-     * page.
+     * Whether a request may change keys, which only this server's own web page may do. Browsers
+     * send an Origin header with every POST, so a request without one is not from that page.
      */
     boolean mayChange(Caller caller) {
         boolean isSameOrigin = isOwnOrigin(caller) || caller.site().equals("same-origin");

@@ -3,11 +3,7 @@ package io.quorate.adapter.http;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/**
- * The sender of an HTTP request, as access control sees it.
- *
- * @param secret a token or an API key
- */
+/** An HTTP request's sender, as access control sees it. The secret is a token or an API key. */
 public record Visitor(InetAddress address, boolean isEncrypted, Optional<String> secret) {
 
     /** Whether the request could be eavesdropped on: neither encrypted nor over loopback. */

@@ -6,10 +6,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Lets any thread read a value that is confined to the event loop. The value is computed on demand.
- * If the loop is too busy to respond soon, the caller gets the previous value.
- *
- * @param <T> an immutable value
+ * Lets any thread read an immutable value that is confined to the event loop. It is computed on
+ * demand. If the loop is too busy to respond soon, the caller gets the previous value.
  */
 public final class LoopValue<T> implements Supplier<T> {
 

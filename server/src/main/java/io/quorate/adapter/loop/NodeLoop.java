@@ -68,9 +68,7 @@ public final class NodeLoop implements Mailboxes {
         this(loop, requestsMax, turnTook, fatal, BootTimeClock.ofThisMachine());
     }
 
-    /**
-     * @param clock called only on the loop; it must continue while the machine is suspended
-     */
+    /** The clock is read only on the loop, and must keep running while the machine is suspended. */
     NodeLoop(
             EventLoop loop,
             int requestsMax,
@@ -103,11 +101,7 @@ public final class NodeLoop implements Mailboxes {
         return scheduler;
     }
 
-    /**
-     * Starts running the replicas.
-     *
-     * @param afterEach called with the current time after each pass
-     */
+    /** Starts the replicas. After each pass, calls {@code afterEach} with the current time. */
     public void start(LongConsumer afterEach) {
         run(
                 () -> {
@@ -175,9 +169,7 @@ public final class NodeLoop implements Mailboxes {
         return mailboxDepth;
     }
 
-    /**
-     * The number of requests refused under overload, because of the limit on requests in flight.
-     */
+    /** The number of requests refused under overload, by the limit on requests in flight. */
     public long refused() {
         return refused;
     }
@@ -211,10 +203,7 @@ public final class NodeLoop implements Mailboxes {
         wakeAt(dueNanos, now);
     }
 
-    /**
-     * Sets a timer to run the replicas. A timer is used even if they are due now, so that the event
-     * loop handles pending I/O first.
-     */
+    /** Sets a timer to run the replicas, even if they are due now, so pending I/O goes first. */
     private void wakeAt(long nanos, long now) {
         if (nanos >= alarmNanos || loop.isShuttingDown()) return;
         alarm.ifPresent(later -> later.cancel(false));

@@ -15,9 +15,7 @@ final class PauseDetector {
     /** The shortest event loop stall that counts as a pause. An idle loop runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
-    /**
-     * After a pause, a timer ticks at this interval. The loop reads its sockets between two ticks.
-     */
+    /** The timer interval after a pause. The loop reads its sockets between two ticks. */
     static final long TICK_NANOS = 30_000_000;
 
     /**
@@ -36,9 +34,7 @@ final class PauseDetector {
     private long pausedNanos;
     private long ticks;
 
-    /**
-     * @param afterATick runs a task on the loop after {@link #TICK_NANOS}
-     */
+    /** {@code afterATick} must run a task on the loop after {@link #TICK_NANOS}. */
     PauseDetector(LongSupplier clock, Executor afterATick) {
         this.clock = clock;
         this.afterATick = afterATick;

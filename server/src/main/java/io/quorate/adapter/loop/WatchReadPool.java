@@ -10,10 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Reads past changes for watches on a thread pool. Called on the event loop.
- *
- * @param pool runs the reads; must not be the event loop
- * @param fatal called with anything that a read throws; it must stop the node
+ * Reads past changes for watches on {@code pool}, which must not be the event loop. Called on the
+ * event loop. {@code fatal} gets anything that a read throws, and must stop the node.
  */
 public record WatchReadPool(Executor pool, ReplicaMailbox mailbox, Consumer<Throwable> fatal)
         implements WatchPorts {

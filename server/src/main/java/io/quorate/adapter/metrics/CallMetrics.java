@@ -69,7 +69,6 @@ public final class CallMetrics {
         return timer == null ? LoadStats.Kind.NONE : LoadStats.Kind.of(timer.count(), timer);
     }
 
-    /** Counts a finished call by its gRPC status code. */
     public void handled(String service, String method, String code) {
         handled.computeIfAbsent(new CallLabels(service, method, code), this::counter).increment();
     }
@@ -82,7 +81,6 @@ public final class CallMetrics {
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Counts a command that the state machine has rejected. */
     public void commandRejected(String reason) {
         rejections.computeIfAbsent(reason, this::rejections).increment();
     }

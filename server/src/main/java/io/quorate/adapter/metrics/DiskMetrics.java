@@ -6,10 +6,7 @@ import io.micrometer.core.instrument.Timer;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * The metrics of the journal (the write-ahead log) and its disk, such as fsync latency. Safe to
- * share between threads.
- */
+/** Metrics of the journal (write-ahead log) and its disk, such as fsync latency. Thread-safe. */
 public final class DiskMetrics {
 
     private final Timer walFsync;
@@ -67,7 +64,6 @@ public final class DiskMetrics {
         isFull = true;
     }
 
-    /** The disk has free space again. */
     public void spaceFreed() {
         isFull = false;
     }
@@ -77,7 +73,6 @@ public final class DiskMetrics {
         commit.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Records how long the store took to flush its memtables. */
     public void flushed(long nanos) {
         flush.record(nanos, TimeUnit.NANOSECONDS);
     }

@@ -5,10 +5,8 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ReplicaStatus;
 
 /**
- * One consensus group, as this node sees it.
- *
- * @param keyspace empty for group 1
- * @param storeBytes the size of its store's files and unflushed rows
+ * One consensus group, as this node sees it. {@code keyspace} is empty for group 1, and {@code
+ * storeBytes} counts the store's files and unflushed rows.
  */
 public record GroupSample(
         GroupId id,
@@ -63,10 +61,7 @@ public record GroupSample(
         return replica.engine().role() == EngineStatus.Role.MENDING;
     }
 
-    /**
-     * The lag in committed entries: those that this node has not applied or, on a leader, those
-     * that a follower lacks.
-     */
+    /** How many committed entries this node has not applied or, on a leader, a follower lacks. */
     public long lagEntries() {
         EngineStatus engine = replica.engine();
         long least =

@@ -4,19 +4,12 @@ import io.micrometer.core.instrument.Timer;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * The work that a node has done since its start.
- *
- * @param syncs the fsyncs of the journal
- */
+/** The work that a node has done since its start. {@code syncs} are the journal's fsyncs. */
 public record LoadStats(Kind reads, Kind writes, Kind syncs) {
 
     /**
-     * The totals for reads, for writes or for fsyncs.
-     *
-     * @param count the number of operations
-     * @param responses the number of responses; a pipelined one covers several operations
-     * @param seconds the total latency of these responses
+     * The totals for reads, writes or fsyncs. {@code count} counts operations, of which a pipelined
+     * response covers several. {@code seconds} is the total latency of the responses.
      */
     public record Kind(long count, long responses, double seconds) {
 

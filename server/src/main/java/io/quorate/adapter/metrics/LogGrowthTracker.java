@@ -21,12 +21,7 @@ final class LogGrowthTracker {
         return count == 0 || nowNanos - recordedNanos >= INTERVAL_NANOS;
     }
 
-    /**
-     * Records the length of the log.
-     *
-     * @param lastIndex its last entry
-     * @param journalBytes the total of bytes written to the journal
-     */
+    /** Records the log's last index and the total bytes ever written to the journal. */
     synchronized void record(long nowNanos, long lastIndex, long journalBytes) {
         recordedNanos = nowNanos;
         while (count > 0 && indexes[count - 1] > lastIndex) count--;

@@ -41,10 +41,8 @@ final class Meters {
     }
 
     /**
-     * Creates a table of metrics whose names begin with the prefix.
-     *
-     * @param rows supplies the rows at each scrape; their number must be bounded
-     * @param labels gives each row its unique labels
+     * Creates a table of metrics whose names begin with the prefix. Each scrape calls {@code rows},
+     * which must return a bounded number. Each row's labels must be unique.
      */
     <R> MetricTable<R> table(
             String prefix, Supplier<Collection<R>> rows, Function<R, Tags> labels) {
@@ -98,7 +96,6 @@ final class Meters {
         return Counter.builder(name).description(help).tags(tags).register(registry);
     }
 
-    /** Registers a histogram of durations. */
     Timer histogram(String name, String help) {
         return histogram(name, help, Tags.empty());
     }

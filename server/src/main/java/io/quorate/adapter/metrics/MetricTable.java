@@ -15,9 +15,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Metrics that are read at each scrape. Each column of the table is a metric, with one time series
- * for each row. Rows, such as peers, may come and go. Only the thread that scrapes refreshes a
- * table.
+ * Metrics that are read at each scrape. Each column is a metric, with one time series per row.
+ * Rows, such as peers, may come and go. Only the thread that scrapes refreshes a table.
  */
 final class MetricTable<R> {
 

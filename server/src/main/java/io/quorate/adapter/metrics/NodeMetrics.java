@@ -81,10 +81,8 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Registers the counters of dropped log lines.
-     *
-     * @param unread lines dropped because standard error was too slow
-     * @param suppressed lines dropped by the rate limit
+     * Registers the counters of log lines dropped because standard error was too slow ({@code
+     * unread}) or by the rate limit ({@code suppressed}).
      */
     public void watchLog(LongSupplier unread, LongSupplier suppressed) {
         String name = "quorate.log.lines.dropped";
@@ -94,10 +92,8 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Registers the gauges for faults that keep a responsive node from working.
-     *
-     * @param isRefused whether the other members reject this node because it lost its data
-     *     directory
+     * Registers the gauges for faults that keep a responsive node from working. {@code isRefused}
+     * tells whether the other members reject this node because it lost its data directory.
      */
     public void watchFaults(BooleanSupplier isDiskStalled, BooleanSupplier isRefused) {
         meters.flag(
@@ -110,11 +106,7 @@ public final class NodeMetrics implements AutoCloseable {
                 isRefused);
     }
 
-    /**
-     * Registers the metrics of certificates and handshakes.
-     *
-     * @param exposed the ports that accept plain text on a non-loopback address
-     */
+    /** Registers TLS metrics. {@code exposed} ports accept plain text on a non-loopback address. */
     public void watchTls(NodeTls tls, Collection<Port> exposed) {
         TlsMetrics.register(meters, tls, exposed);
     }
@@ -142,7 +134,6 @@ public final class NodeMetrics implements AutoCloseable {
     /**
      * Connects the metrics to the running node. From then on they can be scraped.
      *
-     * @param members the members of the cluster
      * @param status the replica's status. The event loop reads it several times a second, so it
      *     must be fast
      * @param now the node's sample; called once for each scrape, on the scrape thread
@@ -178,7 +169,6 @@ public final class NodeMetrics implements AutoCloseable {
         counters.get(event).increment((double) times);
     }
 
-    /** Counts a leader change that this node has seen in a group. */
     public void leaderChanged(GroupId group) {
         count(CountedEvent.ANY_LEADER_CHANGED);
         if (group.isFirst()) count(CountedEvent.LEADER_CHANGED);

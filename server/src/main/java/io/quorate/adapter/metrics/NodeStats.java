@@ -12,9 +12,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The statistics of a node's groups, rings and peers at one moment, read in one task on the loop.
- *
- * @param groups its consensus groups, ascending
- * @param rings its quorum keyspaces, ascending
+ * Consensus groups and rings (quorum keyspaces) are in ascending order.
  */
 public record NodeStats(
         List<GroupSample> groups,

@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * The operating system's statistics of this process, with the names that all Prometheus clients
- * use.
- */
+/** The operating system's statistics of this process, under the standard Prometheus names. */
 final class ProcessMetrics {
 
     private static final Path STATUS = Path.of("/proc/self/status");

@@ -45,10 +45,7 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         return sample.get().stats();
     }
 
-    /**
-     * Returns a table for registering metrics with this name prefix. Their values come from {@code
-     * part} of the node's latest statistics.
-     */
+    /** A table for metrics with this prefix, read from {@code part} of the node's latest sample. */
     private <R> MetricTable<R> of(String prefix, Function<NodeSample, R> part) {
         return meters.row(prefix, () -> part.apply(sample.get()));
     }

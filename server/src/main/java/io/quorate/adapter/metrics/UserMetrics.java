@@ -5,10 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * The metrics of authentication, user limits and the audit log. No label holds a user name. Safe to
- * share between threads.
- */
+/** Metrics of authentication, user limits and the audit log. No label names a user. Thread-safe. */
 public final class UserMetrics {
 
     private final Meters meters;
@@ -17,7 +14,6 @@ public final class UserMetrics {
         this.meters = meters;
     }
 
-    /** Registers the metrics of authentication. */
     public void watch(
             BooleanSupplier areOn, BooleanSupplier areRightsTooStale, LongSupplier passwordHashes) {
         meters.flag("quorate.auth.enabled", "1 while users are on", areOn);
@@ -32,7 +28,6 @@ public final class UserMetrics {
                 passwordHashes::getAsLong);
     }
 
-    /** Registers the metrics of the audit log. */
     public void watchAudit(BooleanSupplier isFailing, LongSupplier lostLines) {
         meters.flag("quorate.audit.failing", "1 while the audit log cannot be written", isFailing);
         meters.counter(
@@ -42,19 +37,14 @@ public final class UserMetrics {
                 lostLines::getAsLong);
     }
 
-    /**
-     * Registers the counter of refusals for one reason, and returns the action that increments it.
-     */
+    /** Registers the counter of refusals for one reason. Returns the action that increments it. */
     public Runnable refusals(Enum<?> reason) {
         String help = "Requests that were refused for their user's sake";
         return meters.counter("quorate.auth.refusals", help, Meters.label("reason", reason))
                 ::increment;
     }
 
-    /**
-     * Registers the counter of sign-ins with one outcome, and returns the action that increments
-     * it.
-     */
+    /** Registers the sign-in counter for an outcome, and returns an action that increments it. */
     public Runnable signIns(Enum<?> outcome) {
         String help = "Attempts to sign in with a password";
         return meters.counter("quorate.auth.sign.ins", help, Meters.label("outcome", outcome))

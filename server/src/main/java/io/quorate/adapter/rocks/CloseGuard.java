@@ -5,8 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps RocksDB open during calls, because freeing it in mid-call crashes the process. Each call
- * acquires and releases the guard. Closing refuses new calls, and waits for the active ones.
- * Thread-safe.
+ * holds the guard. Closing refuses new calls, and waits for the active ones. Thread-safe.
  */
 final class CloseGuard {
 
@@ -30,11 +29,7 @@ final class CloseGuard {
         if (activeCalls.decrementAndGet() == CLOSED) LockSupport.unpark(closer);
     }
 
-    /**
-     * Refuses new calls, and waits until the active ones have ended.
-     *
-     * @return false if it was already closed
-     */
+    /** Refuses new calls, and waits for the active ones to end. Returns false if already closed. */
     boolean close() {
         closer = Thread.currentThread();
         int before = activeCalls.getAndUpdate(count -> count | CLOSED);

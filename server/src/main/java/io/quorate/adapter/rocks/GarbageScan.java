@@ -26,10 +26,7 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
     /** A key range is compacted only if at least a quarter of its stored bytes are garbage. */
     private static final int GARBAGE_PART = 4;
 
-    /**
-     * On a nearly full disk, garbage estimates are multiplied by this factor, so that compaction
-     * starts sooner.
-     */
+    /** Multiplies garbage estimates on a nearly full disk, so that compaction starts sooner. */
     private static final int SHORT_WEIGHT = 4;
 
     /** The most live bytes that one step of the scan reads: half of a compaction's output file. */

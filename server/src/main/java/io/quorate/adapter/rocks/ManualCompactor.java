@@ -70,8 +70,7 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // Compact the column families that hold history first: that needs almost no free disk
-        // space.
+        // Compact the column families with history first: that needs almost no free disk space.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -146,10 +145,7 @@ final class ManualCompactor implements AutoCloseable {
         private final GarbageScan scan;
         private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
-        /**
-         * Whether to scan for deleted rows worth compacting. Initially true, because rows may have
-         * been deleted before the restart.
-         */
+        /** Whether to scan for deleted rows. Starts true, as deletes may predate a restart. */
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
@@ -240,10 +236,7 @@ final class ManualCompactor implements AutoCloseable {
             }
         }
 
-        /**
-         * The stored size of a key range, after widening it to cover every SST file that it
-         * overlaps.
-         */
+        /** The stored size of a key range, widened to cover every SST file that it overlaps. */
         private long bytesOfFilesAround(GarbageScan.Usage range) {
             byte[] from = range.from;
             byte[] to = range.to;
@@ -266,10 +259,7 @@ final class ManualCompactor implements AutoCloseable {
         return Arrays.compareUnsigned(one, other) < 0;
     }
 
-    /**
-     * The sequence number of the oldest open RocksDB snapshot; the highest possible value if there
-     * is none.
-     */
+    /** The oldest open RocksDB snapshot's sequence number; the highest possible value if none. */
     private long oldestView() throws RocksDBException {
         long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
         return oldest > 0 ? oldest : Long.MAX_VALUE;

@@ -8,9 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Divides the node's file descriptors among the stores, in proportion to their file counts, because
- * RocksDB's limit is per database. One thread counts and rebalances; any thread may call the other
- * methods.
+ * Divides the node's file descriptors among the stores by their file counts, as RocksDB's limit is
+ * per database. One thread counts and rebalances; any thread may call the other methods.
  */
 final class OpenFileLimits {
 

@@ -41,10 +41,7 @@ final class RocksCursor implements StoreCursor {
         this.bound = bound;
     }
 
-    /**
-     * Throws if the store was closed meanwhile: returning false would look like the end of the
-     * rows.
-     */
+    /** Throws if the store was closed meanwhile, as false would look like the end of the rows. */
     @Override
     public boolean isValid() {
         boolean onRow = valid;
@@ -126,10 +123,7 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /**
-     * How many removed or replaced rows the iterators of this thread have skipped, as RocksDB
-     * counts them.
-     */
+    /** RocksDB's count of the removed or replaced rows that this thread's iterators skipped. */
     static long skipped(RocksDB db) {
         var counts = db.getPerfContext();
         return counts.getInternalKeySkippedCount() + counts.getInternalDeleteSkippedCount();
@@ -146,9 +140,7 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /**
-     * Frees the iterator. Unless the store is closed, the caller must hold its {@code CloseGuard}.
-     */
+    /** Frees the iterator. The caller must hold an open store's {@code CloseGuard}. */
     void release() {
         if (released) return;
         released = true;

@@ -192,9 +192,7 @@ public final class RocksStore implements Store {
 
     /**
      * Flushes all column families atomically, then hard-links a point-in-time copy of them into a
-     * new directory.
-     *
-     * @return false if there is no free space
+     * new directory. Returns false if there is no free space.
      */
     boolean checkpoint(Path directory) {
         if (isStoppedForSpace()) return false;
@@ -299,10 +297,7 @@ public final class RocksStore implements Store {
         if (!isStoppedForSpace()) attempt(compactor::compactNow);
     }
 
-    /**
-     * Runs one manual compaction step. Ignores a disk error, which the next write or flush will
-     * report.
-     */
+    /** Runs one manual compaction step. The next write or flush reports any disk error. */
     ManualCompactor.Progress compactionStep() {
         if (!guard.tryAcquire()) return ManualCompactor.Progress.DONE;
         try {

@@ -32,9 +32,7 @@ public final class RocksStores implements StoreFactory {
         this(root, new RocksBudget(limits), StoreListener.NONE);
     }
 
-    /**
-     * @param listener learns how long writes and flushes take
-     */
+    /** The listener is told how long writes and flushes take. */
     public RocksStores(Path root, RocksBudget budget, StoreListener listener) {
         this.root = root;
         this.budget = budget;

@@ -81,10 +81,7 @@ final class RocksView implements StoreView {
         }
     }
 
-    /**
-     * Frees the snapshot and its cursors. The caller must hold the close guard, unless the store is
-     * closed.
-     */
+    /** Frees the snapshot and its cursors. Requires the close guard, unless the store is closed. */
     void release() {
         if (released) return;
         released = true;

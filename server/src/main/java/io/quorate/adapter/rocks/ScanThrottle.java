@@ -40,9 +40,7 @@ final class ScanThrottle {
         workedNanos += nowNanos - begunNanos;
     }
 
-    /**
-     * Records the time of the latest puts. They may have overwritten rows, which leaves garbage.
-     */
+    /** Records the time of the latest puts, which may have left overwritten rows as garbage. */
     void overwritten(long nowNanos) {
         overwrittenNanos = nowNanos;
     }

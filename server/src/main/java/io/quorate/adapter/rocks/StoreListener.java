@@ -3,10 +3,8 @@ package io.quorate.adapter.rocks;
 import java.util.function.LongConsumer;
 
 /**
- * Receives a store's latencies, in nanoseconds, on the thread that did the work.
- *
- * @param wrote gets the time to write a batch to the memtables
- * @param flushed gets the time to flush the memtables to the disk
+ * Receives a store's latencies, in nanoseconds, on the thread that did the work: {@code wrote} for
+ * writing a batch to the memtables, {@code flushed} for flushing them to disk.
  */
 public record StoreListener(LongConsumer wrote, LongConsumer flushed) {
 

@@ -21,10 +21,8 @@ final class WriteThrottle {
     private long owedAtNanos;
 
     /**
-     * Creates a throttle that stays inactive until the store refuses a write.
-     *
-     * @param bytesPerSecond the allowed rate; 0 if there is no limit. Called only after such a
-     *     refusal
+     * Creates a throttle that stays inactive until the store refuses a write. Only then does it ask
+     * {@code bytesPerSecond} for the allowed rate, where 0 means no limit.
      */
     WriteThrottle(LongSupplier bytesPerSecond, LongSupplier clock) {
         this.bytesPerSecond = bytesPerSecond;

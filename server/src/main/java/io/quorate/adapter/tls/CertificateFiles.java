@@ -43,9 +43,7 @@ record CertificateFiles(
                                                 PemFile.read(clientCa.get(), clientCa.get()))));
     }
 
-    /**
-     * Reads only a server's certificate and private key from a directory, and no CA certificates.
-     */
+    /** Reads a server's certificate and private key from a directory, but no CA certificates. */
     static Source ofServer(Path directory) {
         return resolving(
                 directory,

@@ -49,10 +49,7 @@ final class CertificateStore {
         return failure.isPresent();
     }
 
-    /**
-     * Reloads the files if they have changed. Rejected files are retried, as they may become valid
-     * with time.
-     */
+    /** Reloads changed files. Retries rejected ones, as they may become valid with time. */
     synchronized void reload() {
         Optional<CertificateFiles> read = Optional.empty();
         try {

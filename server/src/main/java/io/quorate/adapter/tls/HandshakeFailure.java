@@ -8,7 +8,6 @@ public enum HandshakeFailure {
     TLS_OFF,
     /** One end has refused the other's certificate or parameters, or has hung up. */
     REFUSED,
-    /** The handshake has not ended in time. */
     TIMEOUT,
     /** The connection was evicted to free a slot or memory for others. */
     EVICTED

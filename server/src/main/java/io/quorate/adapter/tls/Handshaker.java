@@ -55,8 +55,7 @@ final class Handshaker implements AutoCloseable {
                 new SslHandler(
                         engine,
                         task -> {
-                            // Refuse renegotiation: a TLS 1.2 client could request handshakes
-                            // endlessly.
+                            // Refuse renegotiation: a TLS 1.2 client could repeat it endlessly.
                             if (result.isDone() && !engine.getUseClientMode()) close(connection);
                             else execute(connection, task);
                         });

@@ -26,10 +26,8 @@ public final class NodeTls implements AutoCloseable {
     private static final long RELOAD_SECONDS = 10;
 
     /**
-     * The names that this node's certificate must contain.
-     *
-     * @param cluster the cluster's name
-     * @param clientHost the host that clients are told to dial
+     * The names that this node's certificate must contain. {@code clientHost} is the host that
+     * clients are told to dial.
      */
     public record Owner(String cluster, NodeId node, String clientHost) {}
 
@@ -56,8 +54,7 @@ public final class NodeTls implements AutoCloseable {
     public static NodeTls open(TlsSettings settings, Owner owner) throws CertificateFileException {
         var tls = new NodeTls(settings, owner, PendingHandshakes.TIMEOUT);
         if (tls.stores.isEmpty()) return tls;
-        // Run each reload as a separate task: an exception inside the periodic task would silently
-        // end all future reloads.
+        // Reload in a separate task: an exception in the periodic one would silently end it.
         Runnable reload = () -> tls.reloader.execute(tls::reload);
         var _ =
                 tls.reloader.scheduleWithFixedDelay(

@@ -107,10 +107,7 @@ final class PendingHandshakes {
             return true;
         }
 
-        /**
-         * Whether the connection was closed for exceeding a handshake limit. Its failure is then
-         * already counted.
-         */
+        /** Whether a handshake limit closed the connection. Its failure is then already counted. */
         boolean hasFailed() {
             return hasFailed;
         }

@@ -27,9 +27,7 @@ public final class TlsDialler {
     private final Optional<Handshaker> handshaker;
     private final PlainAddresses plain = new PlainAddresses();
 
-    /**
-     * @param handshaker present unless the mode is {@code OFF}
-     */
+    /** The handshaker is present unless the mode is {@code OFF}. */
     TlsDialler(TlsMode mode, Optional<Handshaker> handshaker) {
         this.mode = mode;
         this.handshaker = handshaker;

@@ -38,10 +38,7 @@ public final class TlsPort {
     private final TlsFailures failures;
     private final PendingHandshakes pending;
 
-    /**
-     * @param handshaker present unless the mode is {@code OFF}
-     * @param timeout for a handshake
-     */
+    /** The handshaker is present unless the mode is {@code OFF}. The timeout is per handshake. */
     TlsPort(
             Port port,
             TlsMode mode,
@@ -73,10 +70,7 @@ public final class TlsPort {
                 : new ChannelHandler[] {entry, detector};
     }
 
-    /**
-     * Makes room at a full port: closes the oldest connection that has not finished its handshake.
-     * Returns whether there was one.
-     */
+    /** Makes room at a full port: closes the oldest connection still in its handshake, if any. */
     public boolean evictOldest() {
         return pending.evictOldest();
     }
@@ -150,9 +144,7 @@ public final class TlsPort {
             }
         }
 
-        /**
-         * Picks the ALPN protocol; null refuses all. Prefers HTTP/2, which proxies need for gRPC.
-         */
+        /** Picks the ALPN protocol; null refuses all. Prefers HTTP/2: proxies need it for gRPC. */
         private String choose(List<String> offered) {
             boolean hasHttp1 = offered.contains(Protocol.HTTP_1.alpn());
             boolean hasHttp2 = offered.contains(Protocol.HTTP_2.alpn());

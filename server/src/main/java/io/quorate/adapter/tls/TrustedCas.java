@@ -44,7 +44,6 @@ record TrustedCas(Path file, X509TrustManager verifier) {
         }
     }
 
-    /** Whether one of these CAs has the same public key as the given certificate. */
     boolean hasKeyOf(X509Certificate certificate) {
         return Stream.of(verifier.getAcceptedIssuers())
                 .anyMatch(ca -> ca.getPublicKey().equals(certificate.getPublicKey()));

@@ -40,8 +40,7 @@ final class VerifiedConnections {
 
     /**
      * Adds a connection whose handshake has succeeded, and returns the identity of its other end.
-     *
-     * @throws CertificateException if it has resumed a session whose certificate has expired
+     * Throws if the connection has resumed a session whose certificate has expired.
      */
     Optional<Identity> add(Channel connection, SSLEngine engine, TlsContext by)
             throws CertificateException {

@@ -32,10 +32,7 @@ public final class FailureDetector {
         /** Sends a message over the TCP connection to the member, if that connection is open. */
         void sendOnLink(NodeId member, ByteBuffer message);
 
-        /**
-         * The peers that have recently sent other messages than probes, which shows that they are
-         * alive.
-         */
+        /** The peers that are known to be alive from recent messages other than probes. */
         List<NodeId> activePeers();
 
         void livenessChanged(SwimEffect.LivenessChanged change);

@@ -1,9 +1,6 @@
 package io.quorate.adapter.udp;
 
-/**
- * The anti-replay window over a sender's last 64 counters (RFC 4303, section 3.4.3). Counters begin
- * at 1.
- */
+/** The anti-replay window (RFC 4303, 3.4.3) over a sender's last 64 counters, which start at 1. */
 final class ReplayWindow {
 
     private long highest;

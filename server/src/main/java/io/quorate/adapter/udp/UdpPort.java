@@ -28,9 +28,7 @@ final class UdpPort extends SimpleChannelInboundHandler<DatagramPacket> {
     private final Consumer<ByteBuffer> receiver;
     private Optional<Channel> channel = Optional.empty();
 
-    /**
-     * @param receiver must not keep the bytes
-     */
+    /** The receiver must not keep the bytes. */
     UdpPort(Consumer<ByteBuffer> receiver) {
         super(DatagramPacket.class);
         this.receiver = receiver;

@@ -38,15 +38,10 @@ import java.util.function.Function;
  */
 public final class InternalClient implements AutoCloseable {
 
-    /**
-     * The timeout of a status call. It is less than the time between two polls, so that a member
-     * that hangs delays nothing.
-     */
+    /** The timeout of a status call: below the poll interval, so a hung member delays nothing. */
     private static final long STATUS_MILLIS_MAX = 800;
 
-    /**
-     * The timeout of a sign-in. It is long, because many passwords may be queued for slow hashing.
-     */
+    /** The timeout of a sign-in. It is long, as many passwords may be queued for slow hashing. */
     private static final long SIGN_IN_MILLIS_MAX = 9_000;
 
     /** The timeout of a read or write of keys, which is longer than most elections. */
@@ -92,10 +87,9 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * A copy of this client that uses a browser's address and credential. Its calls to other
-     * members are forwarded by this node, so the secret never leaves this machine.
-     *
-     * @param secret a token or an API key; empty only to sign in
+     * A copy of this client that uses a browser's address and secret: a token or an API key, empty
+     * only to sign in. This node forwards its calls to other members, so the secret never leaves
+     * this machine.
      */
     public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
         return new InternalClient(this, browser, secret.orElse(""));
@@ -113,10 +107,8 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * Makes a call at this node. The future fails with a {@link CallFailedException}, also if the
-     * node's loop hangs.
-     *
-     * @param decode builds the result from all responses
+     * Makes a call at this node, and decodes all its responses into one result. The future fails
+     * with a {@link CallFailedException}, also if the node's loop hangs.
      */
     private <Q, A, T> CompletionStage<T> call(
             MethodDescriptor<Q, A> method,
@@ -202,8 +194,7 @@ public final class InternalClient implements AutoCloseable {
             return CompletableFuture.failedStage(new CallFailedException(nobody));
         }
         ManagedChannel channel = channels.to(member.clientAddress());
-        // Reconnect now. Otherwise gRPC waits up to two minutes before it retries a member that was
-        // down.
+        // Otherwise gRPC waits up to two minutes before it retries a member that was down.
         channel.resetConnectBackoff();
         var responses = new ResponseCollector<StatusResponse, Member>(loop, InternalClient::member);
         ClusterGrpc.newStub(channel)

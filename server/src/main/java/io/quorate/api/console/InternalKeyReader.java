@@ -126,7 +126,6 @@ public final class InternalKeyReader {
                 keys, last.getMore(), last.getHeader().getRevision(), last.getHeader().getNode());
     }
 
-    /** The current version of a key. */
     public CompletionStage<Found> get(String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
         return get(key, now(keyspace, level));
     }

@@ -50,10 +50,7 @@ public final class InternalKeyWriter {
         record Unknown(String why) implements Outcome {}
     }
 
-    /**
-     * Stores a value under a key, replacing all its values. The future fails only if a credential
-     * or a right is missing.
-     */
+    /** Replaces all of a key's values. The future fails only for a missing credential or right. */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
         var read = GetRequest.newBuilder().setContext(context(keyspace)).setKey(toWire(key));

@@ -97,10 +97,7 @@ final class AuthSwitch {
                                         .build());
     }
 
-    /**
-     * Serves etcd's AuthEnable call: revokes all roles of the user "anonymous", so callers must
-     * sign in.
-     */
+    /** Serves etcd's AuthEnable: revokes all roles of user "anonymous", so callers must sign in. */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.caughtUp()
                 .thenCompose(

@@ -58,18 +58,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * The table of the methods of etcd's v3 API, and the class that serves each. Runs on the event
- * loop.
- */
+/** Maps each method of etcd's v3 API to the class that serves it. Runs on the event loop. */
 public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /**
-     * The methods that operators need to inspect a member. It serves them even while it refuses
-     * other etcd calls.
-     */
+    /** The methods for inspecting a member, served to operators even while others are refused. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final Set<String> READ_ONLY =
@@ -137,9 +131,7 @@ public final class EtcdApi {
     private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
     private volatile Optional<EtcdNode> node = Optional.empty();
 
-    /**
-     * @param version the version of etcd that members report
-     */
+    /** {@code version} is the version of etcd that members report. */
     public EtcdApi(
             EventLoop loop,
             LocalNodeInfo self,
@@ -293,9 +285,7 @@ public final class EtcdApi {
                         || "Authenticate".equals(method.getBareMethodName()));
     }
 
-    /**
-     * @param before the interceptors, in the order in which they see each call
-     */
+    /** The interceptors in {@code before} see each call in the order of that list. */
     public List<ServerServiceDefinition> services(List<ServerInterceptor> before) {
         List<ServerServiceDefinition> services = new ArrayList<>();
         for (ServiceDescriptor descriptor : SERVICES) {
@@ -353,9 +343,7 @@ public final class EtcdApi {
                                 .thenCompose(_ -> serve.apply(call, request)));
     }
 
-    /**
-     * @param serve may throw a gRPC error, which fails the call
-     */
+    /** {@code serve} may throw a gRPC error, which fails the call. */
     private <Q, A extends Message> void unary(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         add(

@@ -255,9 +255,8 @@ final class EtcdAuth {
     }
 
     /**
-     * Sends a change to users or roles, and translates its errors to etcd's.
-     *
-     * @param ofName the error to return if the user or role already exists, or does not exist
+     * Sends a change to users or roles, and translates its errors to etcd's. {@code ofName} is the
+     * error to return if the user or role already exists, or does not exist.
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

@@ -54,9 +54,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * One call of an etcd client. On that client's behalf it makes calls of Quorate's API, in process
- * through the {@link Dispatcher}, and cancels them when the client leaves. Runs on the event loop,
- * where all its futures complete too.
+ * One call of an etcd client. It calls Quorate's API in process through the {@link Dispatcher}, and
+ * cancels those calls if the client leaves. It runs, and completes futures, on the event loop.
  */
 final class EtcdCall {
 
@@ -274,10 +273,7 @@ final class EtcdCall {
             current.get().start(request);
         }
 
-        /**
-         * The timeout of one attempt. Empty for reads: this node serves them itself, and they have
-         * their own timeout.
-         */
+        /** One attempt's timeout. Empty for reads, which are local and have their own timeout. */
         private Optional<Long> timeoutMillis() {
             return switch (request) {
                 case GetRequest _, RangeRequest _ -> Optional.empty();
@@ -443,8 +439,7 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // Setting "no key limit" only raises the revision: at revision 0 the keyspace has no limit
-        // anyway.
+        // This raises the revision and changes nothing else: at revision 0 there is no key limit.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

@@ -22,10 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * An interceptor that translates Quorate's errors into etcd's. It must precede anything that may
- * refuse a call.
- */
+/** Translates Quorate's errors into etcd's. It must precede anything that may refuse a call. */
 final class EtcdErrors implements ServerInterceptor {
 
     /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
@@ -87,10 +84,7 @@ final class EtcdErrors implements ServerInterceptor {
                 : ofEtcd;
     }
 
-    /**
-     * The etcd error for one of Quorate's error reasons. It comes from the table of errors, except
-     * where it depends on the call.
-     */
+    /** The etcd error for a Quorate reason: from the error table, unless it depends on the call. */
     private static Optional<EtcdError> of(
             ErrorReason reason, MethodDescriptor<?, ?> method, Metadata headers) {
         String name = method.getBareMethodName();

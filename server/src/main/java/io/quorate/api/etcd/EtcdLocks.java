@@ -171,8 +171,7 @@ final class EtcdLocks {
 
     /**
      * Tells the caller that it holds the lock, once this member has applied the lock's revision or
-     * has given up waiting for that. Reporting an error instead would leave the caller holding the
-     * lock without knowing.
+     * has given up waiting. An error would leave the caller holding the lock without knowing.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(
@@ -188,10 +187,7 @@ final class EtcdLocks {
         var _ = call.ask(LocksGrpc.getUnlockMethod(), unlock);
     }
 
-    /**
-     * Unlocks by deleting the key unconditionally, because etcd's request has no revision to use as
-     * a fencing token.
-     */
+    /** Deletes the lock's key unconditionally, because etcd's request has no fencing token. */
     static CompletableFuture<Etcd.HeaderResponse> unlock(
             EtcdCall call, EtcdLock.UnlockRequest request) {
         var delete =
@@ -219,8 +215,7 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // If the value's size is valid, an INVALID error must be about the leader key, so report it
-        // as "not leader".
+        // With a valid value size, INVALID must be about the leader key, so report "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

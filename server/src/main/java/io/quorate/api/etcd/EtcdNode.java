@@ -10,11 +10,7 @@ import io.quorate.etcd.Etcd;
 
 import java.util.UUID;
 
-/**
- * What all calls of etcd's API share at this node.
- *
- * @param first group 1, which holds the default keyspace
- */
+/** What etcd calls share at this node. {@code first} is group 1, home of the default keyspace. */
 record EtcdNode(
         EventLoop loop,
         Dispatcher dispatcher,

@@ -147,10 +147,7 @@ final class EtcdRanges {
         private final boolean takesOnlyOne;
         private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
 
-        /**
-         * The serialized keys of a multi-page range. As objects they would take four times the
-         * heap.
-         */
+        /** A multi-page range's keys, serialized: objects would take four times the heap. */
         private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
 
         private long keys;
@@ -195,9 +192,8 @@ final class EtcdRanges {
         }
 
         /**
-         * Adds a page, and returns whether to read the next one. An oversized range is cut short
-         * only if the request has a limit, because Kubernetes ignores the flag {@code more}
-         * otherwise. Without a limit, it fails.
+         * Adds a page, and returns whether to read on. An oversized range is cut short if the
+         * request has a limit. Otherwise it fails, because Kubernetes would ignore {@code more}.
          */
         private boolean add(RangeResponse page) {
             isComplete = page.getLast();

@@ -126,9 +126,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return lastSent;
     }
 
-    /**
-     * Makes the underlying Quorate watch respond soon, with a progress report if it has no events.
-     */
+    /** Makes the underlying watch respond soon, with a progress report if it has no events. */
     void requestProgress() {
         requestProgress.run();
     }
@@ -148,9 +146,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return stream.mayRead(this);
     }
 
-    /**
-     * The watch of this stream that must send next: this one, unless another is sending fragments.
-     */
+    /** The stream's next watch to send: this one, unless another is sending fragments. */
     EtcdWatch nextToSend() {
         return stream.nextToSend(this);
     }
@@ -260,9 +256,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         }
     }
 
-    /**
-     * Cancels the watch. The reason is formatted as Go prints a status, as etcd's client expects.
-     */
+    /** Cancels the watch. The reason is in Go's format for a status, as etcd's client expects. */
     private void refuse(Status why) {
         String code =
                 switch (why.getCode()) {

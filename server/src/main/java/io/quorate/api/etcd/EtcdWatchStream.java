@@ -245,10 +245,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         created(response(NO_WATCH, node.revision()).setCanceled(true).setCancelReason(reason));
     }
 
-    /**
-     * Whether watches stay open without a leader. As in etcd they do, unless the client requires a
-     * leader.
-     */
+    /** Whether watches stay open without a leader: as in etcd, unless the client requires one. */
     boolean waitsForLeader() {
         return !needsLeader && node.first().mayGetLeader();
     }

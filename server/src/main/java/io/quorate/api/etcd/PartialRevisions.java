@@ -26,10 +26,7 @@ final class PartialRevisions {
         this.bytesMax = bytesMax;
     }
 
-    /**
-     * Whether a watch may take more events. If the memory limit forbids it, the watch is woken
-     * later to ask again.
-     */
+    /** Whether a watch may take more events. If memory is short, it is woken later to ask again. */
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
         if (watch.equals(first())) return true;

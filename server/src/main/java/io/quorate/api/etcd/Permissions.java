@@ -15,10 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Maps etcd's permissions to grants in the default keyspace. Write permission includes the rights
- * to lock and to use leases.
- */
+/** Maps etcd's permissions to grants in the default keyspace. Write includes locks and leases. */
 final class Permissions {
 
     private Permissions() {}

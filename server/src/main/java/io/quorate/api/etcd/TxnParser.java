@@ -7,10 +7,7 @@ import io.quorate.etcd.Etcd;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Validates an etcd transaction by etcd's rules, and parses it into steps. Throws etcd's error if
- * it is invalid.
- */
+/** Parses an etcd transaction into steps. Throws etcd's error if it breaks etcd's rules. */
 final class TxnParser {
 
     /** How many more operations are allowed. It bounds the quadratic search for repeated keys. */

@@ -25,12 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Forwards one client's messages to the leader, and the leader's responses back. Each side is read
- * only as fast as the other takes messages. The client gets the leader's refusals unchanged. On the
- * loop.
- *
- * @param <Q> the request message
- * @param <A> the response message
+ * Forwards one client's messages to the leader, and its responses and refusals back unchanged. Each
+ * side is read only as fast as the other takes messages. Runs on the event loop.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -64,7 +60,6 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     private Runnable onEnd = () -> {};
 
-    /** Begins to forward a call to the leader. */
     ForwardedCall(
             EventLoop loop,
             ServerCall<Q, A> client,
@@ -81,9 +76,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Begins to forward a call to any member.
-     *
-     * @param unreachable the error if the call did not reach that member
+     * Begins to forward a call to any member. {@code unreachable} gives the error if the call does
+     * not reach that member.
      */
     ForwardedCall(
             EventLoop loop,
@@ -199,8 +193,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         if (status.isOk() && earlyEndCause.isPresent()) {
             refuse(failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
-            // The leader says that this node was removed from the cluster. Send the client to
-            // another member.
+            // The leader says this node was removed from the cluster, so send the client elsewhere.
             refuse(unreachable.get());
         } else if (status.isOk() || isTyped(status, trailers)) {
             client.close(status, trailers);

@@ -31,9 +31,8 @@ import java.util.concurrent.TimeUnit;
 public final class ForwardingChannels {
 
     /**
-     * The idle timeout. It is shorter than the leader's, so that this node closes an idle
-     * connection first. If the leader closed it just as a call was sent, the call's outcome would
-     * be unknown.
+     * The idle timeout. It is shorter than the leader's, so that this node closes first: if the
+     * leader closed a connection just as a call was sent, the call's outcome would be unknown.
      */
     private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
 
@@ -53,9 +52,7 @@ public final class ForwardingChannels {
     private final TlsDialler tls;
     private final Map<NodeId, CachedChannel> open = new TreeMap<>();
 
-    /**
-     * @param buffers allocates the buffers for the leader's responses, which are relayed to clients
-     */
+    /** {@code buffers} allocates for the leader's responses, which are relayed to clients. */
     public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers, TlsDialler tls) {
         this.tls = tls;
         this.loop = loop;

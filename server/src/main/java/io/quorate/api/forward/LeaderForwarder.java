@@ -28,9 +28,7 @@ public final class LeaderForwarder {
     private final Set<ForwardedCall<?, ?>> streams = new LinkedHashSet<>();
     private boolean isStopping;
 
-    /**
-     * @param otherLeader the group's leader, if this node knows one and does not lead itself
-     */
+    /** {@code otherLeader} gives the group's leader, if it is known and is not this node. */
     public LeaderForwarder(
             EventLoop loop,
             ForwardingChannels channels,
@@ -61,10 +59,7 @@ public final class LeaderForwarder {
         return Optional.of(forwarded);
     }
 
-    /**
-     * Whether a pipeline's first batch has only gets. Any member serves those, even one that cannot
-     * reach the leader.
-     */
+    /** Whether a pipeline's first batch has only gets, which a member serves without a leader. */
     private static boolean onlyReads(Object first) {
         return first instanceof PipelineRequest batch
                 && batch.getOperationsList().stream().allMatch(PipelineOperation::hasGet);

@@ -9,11 +9,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * A client's put, delete or transaction, ready to be submitted.
- *
- * @param command the validated command, with the client's sequence number if the request has one
- * @param matches whether an outcome is of the kind that this write produces
- * @param response builds the response when the command is done
+ * A client's validated put, delete or transaction, with its sequence number if it has one. {@code
+ * matches} tells whether an outcome is of the kind that this write produces.
  */
 public record ClientWrite<T>(
         Command command,

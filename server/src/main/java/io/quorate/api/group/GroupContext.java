@@ -21,10 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/**
- * What the services of one consensus group share: access to its replica, and the builders of
- * response headers and errors.
- */
+/** What one consensus group's services share: its replica, and builders of headers and errors. */
 public record GroupContext(
         ReplicaMailbox mailbox,
         KeyspaceResolver names,
@@ -33,9 +30,7 @@ public record GroupContext(
         ResponseHeaders headers,
         GrpcErrors failures) {
 
-    /**
-     * @param pool runs long reads on snapshots of the store; must not be the event loop
-     */
+    /** {@code pool} runs long reads on snapshots of the store, and must not be the event loop. */
     public static GroupContext of(
             ReplicaMailbox mailbox,
             KeyspaceResolver names,

@@ -67,9 +67,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The id of the keyspace that a fencing token names. An unknown name gives an id that no
-     * keyspace has, so the token counts as stale. Throws a gRPC error if the keyspace is not in
-     * this group.
+     * The id of a fencing token's keyspace. An unknown name gives an unused id, so the token counts
+     * as stale. Throws a gRPC error if the keyspace is not in this group.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -138,11 +137,7 @@ public record KeyspaceResolver(
         return FailureCallback.of(call, failures);
     }
 
-    /**
-     * Reads in a keyspace. The name is looked up in the same state that is read.
-     *
-     * @param request makes the read request for the replica
-     */
+    /** Reads in a keyspace. The name is looked up in the same state that is read. */
     public void read(
             Function<ReadCallback, ReplicaInput.Request> request,
             String name,

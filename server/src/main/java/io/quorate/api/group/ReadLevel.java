@@ -18,10 +18,7 @@ import io.quorate.v1.SessionGuarantee;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The consistency level of a read. Each level builds its own read request for the replica, and its
- * own response header.
- */
+/** A read's consistency level. Each builds its own replica request and response header. */
 public sealed interface ReadLevel {
 
     ReadLevel LINEARIZABLE = new Current(ReplicaInput.ReadLevel.LINEARIZABLE);

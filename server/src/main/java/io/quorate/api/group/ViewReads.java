@@ -31,10 +31,7 @@ public record ViewReads(
         ResponseBudget responseBudget,
         OpenReads ofNode) {
 
-    /**
-     * How many views (snapshots of the store) a node may have open. Each keeps the store from
-     * reclaiming the rows that are visible in it.
-     */
+    /** The most open views (store snapshots) per node. Each keeps its rows from being reclaimed. */
     private static final int OPEN_MAX = 256;
 
     /** Receives a view on the event loop, and must {@link #close close} it. */
@@ -85,7 +82,7 @@ public record ViewReads(
         return ofNode.views().get();
     }
 
-    /** Whether so many views are open that idle ones should be closed. */
+    /** Whether so many views (store snapshots) are open that idle ones should be closed. */
     public boolean isUnderPressure() {
         return open() > OPEN_MAX / 2;
     }

@@ -31,9 +31,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Posts commands to the {@link ReplicaMailbox} of their group, and responds to the calls with the
- * outcomes. The replica takes a command from its mailbox, proposes it, and calls back once the
- * command is applied or has failed.
+ * Posts commands to their group's {@link ReplicaMailbox}, and responds with the outcomes. The
+ * replica proposes each command, and calls back once it is applied or has failed.
  */
 public record WriteSubmitter(
         ReplicaMailbox mailbox, ResponseHeaders headers, GrpcErrors failures, CallListener calls) {
@@ -58,10 +57,7 @@ public record WriteSubmitter(
                 isWanted);
     }
 
-    /**
-     * Submits a command to the replica on behalf of the current gRPC call. Throws a gRPC error if
-     * the command is invalid.
-     */
+    /** Submits a command for the current gRPC call. Throws a gRPC error if it is invalid. */
     public <T> void serve(
             Command command,
             StreamObserver<T> responses,
@@ -84,11 +80,7 @@ public record WriteSubmitter(
         command(permit, command, responses, UnaryOperator.identity(), response);
     }
 
-    /**
-     * Posts a command, checks its outcome, and responds to the call.
-     *
-     * @param validate may replace the outcome with a rejection
-     */
+    /** Posts a command and responds. {@code validate} may replace the outcome with a rejection. */
     public <T> void command(
             Permit permit,
             Command command,

@@ -35,9 +35,7 @@ final class ClusterSurvey {
     private final Map<Integer, Long> committed = new TreeMap<>();
     private final Set<NodeId> olderReleases;
 
-    /**
-     * @param olderReleases the nodes whose release reports no rings and no write quorums
-     */
+    /** {@code olderReleases} are the nodes whose release reports no rings and no write quorums. */
     ClusterSurvey(Map<NodeId, ListGroupsResponse> firstRound, Set<NodeId> olderReleases) {
         this.olderReleases = olderReleases;
         responses.putAll(firstRound);
@@ -102,10 +100,8 @@ final class ClusterSurvey {
     /**
      * A ring's availability. Nodes of an older release do not report which rings they serve. Such a
      * node is assumed to serve the ring if it has fully joined it, unless it has told this node's
-     * replica otherwise.
-     *
-     * @param peers the other replicas as this node's replica knows them; empty if this node has
-     *     none
+     * replica otherwise. {@code peers} is that replica's view of the others; empty if this node has
+     * no replica.
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));

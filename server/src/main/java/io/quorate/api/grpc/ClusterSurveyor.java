@@ -37,10 +37,7 @@ final class ClusterSurveyor {
 
     private static final long ROUND_MILLIS = 100;
 
-    /**
-     * The limit on concurrent surveys. Each survey calls every peer, and only operators start
-     * surveys.
-     */
+    /** The limit on concurrent surveys. Each calls every peer, and only operators start them. */
     private static final int OPEN_MAX = 8;
 
     private final ServiceContext node;
@@ -61,10 +58,9 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Polls this node and its peers, and passes the resulting survey to {@code then}, unless the
-     * call was canceled. Throws a gRPC error if too many surveys are in progress.
-     *
-     * @param then may throw a gRPC error, which fails the call
+     * Polls this node and its peers, and passes the survey to {@code then}, unless the call was
+     * canceled. Throws a gRPC error if too many surveys are in progress. A gRPC error from {@code
+     * then} fails the call.
      */
     void survey(StreamObserver<?> call, Consumer<ClusterSurvey> then) {
         if (open >= OPEN_MAX) throw failures.of(new Failure.Overloaded("checks of the members"));

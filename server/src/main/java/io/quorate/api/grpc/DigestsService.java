@@ -18,10 +18,7 @@ import io.quorate.v1.DigestState;
 import io.quorate.v1.DigestsGrpc;
 import io.quorate.v1.MemberDigest;
 
-/**
- * Serves the state digests that the members have reported, which reveal corruption and divergence.
- * Runs on the event loop.
- */
+/** Serves members' state digests, to reveal corruption and divergence. Runs on the event loop. */
 final class DigestsService extends DigestsGrpc.DigestsImplBase {
 
     private final ReplicaMailbox mailbox;

@@ -347,11 +347,7 @@ public final class GrpcServers {
                 .handshakeTimeout(HttpGateway.HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    /**
-     * Listens for peers and clients.
-     *
-     * @throws IOException if an address cannot be bound
-     */
+    /** Listens for peers and clients. Throws if an address cannot be bound. */
     public void start() throws IOException {
         peers.start();
         clients.start();
@@ -409,10 +405,7 @@ public final class GrpcServers {
                                 System::nanoTime));
     }
 
-    /**
-     * The root user's account. Throws until this node has started group 1, which stores the
-     * accounts. Any thread may call this.
-     */
+    /** The root account. Throws until group 1, which stores accounts, has started. Thread-safe. */
     public RootAccount root() {
         return root.orElseThrow();
     }
@@ -486,10 +479,7 @@ public final class GrpcServers {
         stopNow(0);
     }
 
-    /**
-     * Frees the buffers for reuse by the next node in this process. Call after the event loop has
-     * ended.
-     */
+    /** Frees the buffers for the next node in this process. Call after the event loop has ended. */
     public void recycleBuffers() {
         memory.recycleBuffers();
     }

@@ -32,10 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Places and describes the keyspaces that live outside group 1, in a group or ring of their own.
- * Runs on the event loop.
- */
+/** Places and describes keyspaces that have their own group or ring. Runs on the event loop. */
 final class KeyspacePlacement {
 
     /** How long a keyspace deletion's response may wait until the name can be used again. */
@@ -124,10 +121,7 @@ final class KeyspacePlacement {
         return localGroups.zones();
     }
 
-    /**
-     * The named engine, or this group's if the name is empty. Throws a gRPC error if the name is
-     * unknown.
-     */
+    /** The named engine; this group's for an empty name. Throws a gRPC error for an unknown one. */
     EngineKind engine(String word) {
         if (word.isEmpty()) return group.engine();
         List<String> all = Stream.of(EngineKind.values()).map(EngineKind::word).toList();
@@ -184,10 +178,7 @@ final class KeyspacePlacement {
         return all;
     }
 
-    /**
-     * Delays the response to the deletion of a keyspace until its name is free, so that the client
-     * can use the name again.
-     */
+    /** Delays the response to a keyspace's deletion until the client can reuse the name. */
     <T> StreamObserver<T> afterNameIsFree(StreamObserver<T> call) {
         if (group.id().isFirst()) return call;
         return Observers.of(

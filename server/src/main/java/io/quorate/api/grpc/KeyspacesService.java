@@ -154,10 +154,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         return GrpcErrors.invalid("copies, R and W are only for quorum keyspaces");
     }
 
-    /**
-     * Alters a quorum keyspace. Does a linearizable read first, because the new configuration is
-     * computed from the current ring.
-     */
+    /** Alters a quorum keyspace, based on the current ring, which it first reads linearizably. */
     private void alterRing(
             Permit permit,
             Command.AlterKeyspace limits,

@@ -39,7 +39,6 @@ public interface LocalGroups {
     /** Whether this node's peer port takes plain text from other machines. */
     boolean takesPlainPeers();
 
-    /** Whether this node's disk takes writes. */
     boolean canWrite();
 
     /** Whether every group has completed the last change of the cluster's members. */

@@ -41,24 +41,16 @@ import java.util.function.LongSupplier;
  */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
-    /**
-     * How many snapshots clients may hold at once. A snapshot keeps files on disk that the store no
-     * longer needs.
-     */
+    /** The most snapshots that clients may hold at once. Each keeps obsolete files on disk. */
     private static final int HELD_MAX = 2;
 
     /** A snapshot is released if no client has read it for this long. */
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /**
-     * The most bytes that one read of a snapshot returns. They fit into the largest message that a
-     * client accepts.
-     */
+    /** The most bytes per snapshot read. They fit the largest message that a client accepts. */
     private static final int READ_BYTES_MAX = 1 << 20;
 
-    /**
-     * How many reads may wait for the rate limiter: several times what one client sends at once.
-     */
+    /** How many reads may wait for the rate limiter: several times what a client sends at once. */
     private static final int WAITING_MAX = 32;
 
     private static final String NO_WHOLE_BACKUP =
@@ -68,10 +60,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** How often the reads that wait for the rate limiter are retried. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /**
-     * A snapshot and the number of clients that hold it. Clients share a snapshot if nothing was
-     * written in between.
-     */
+    /** A snapshot and its number of holders. Clients share it if nothing was written in between. */
     private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {
 
         HeldSnapshot usedAt(long nowNanos) {
@@ -264,9 +253,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         serve();
     }
 
-    /**
-     * Starts the queued reads of snapshot chunks in order, as far as the byte rate limit allows.
-     */
+    /** Starts the queued snapshot chunk reads in order, as far as the byte rate limit allows. */
     private void serve() {
         rate.refill(clock.getAsLong());
         while (!waiting.isEmpty() && !rate.isExhausted()) {

@@ -35,9 +35,7 @@ public interface SnapshotSource {
 
     void take(Consumer<Result> then);
 
-    /**
-     * Reads from a snapshot. The result is empty if the snapshot does not exist or cannot be read.
-     */
+    /** Reads from a snapshot. The result is empty if the snapshot is missing or unreadable. */
     void read(Bytes snapshot, int file, long offset, int length, Consumer<Optional<Bytes>> then);
 
     void release(Bytes snapshot);

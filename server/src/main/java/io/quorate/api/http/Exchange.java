@@ -42,9 +42,7 @@ final class Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
-    /**
-     * The largest message that is translated on the event loop. That takes less than a millisecond.
-     */
+    /** The largest message translated on the event loop. That takes under a millisecond. */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /** How long a client may leave a response unread while the budget of responses is used up. */
@@ -81,9 +79,7 @@ final class Exchange {
     private boolean isInPool;
     private boolean isClosed;
 
-    /**
-     * @param onEnd runs when the whole response is written
-     */
+    /** {@code onEnd} runs when the whole response is written. */
     Exchange(
             ChannelHandlerContext context,
             HttpApi api,
@@ -291,9 +287,7 @@ final class Exchange {
         return null;
     }
 
-    /**
-     * @param then runs on the event loop after the step, and gets the step's exception, if any
-     */
+    /** {@code then} runs on the event loop after the step, with the step's exception, if any. */
     private void run(int bytes, Step step, Consumer<Optional<Throwable>> then) {
         isBusy = true;
         isInPool = bytes > INLINE_BYTES_MAX;

@@ -30,9 +30,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reads the requests of one HTTP connection, within limits on their size and time. It serves one at
- * a time: a pipelined request is dropped, and must be sent again on a new connection. Runs on the
- * event loop.
+ * Reads one HTTP connection's requests, within size and time limits. It serves one at a time: a
+ * pipelined request is dropped, and must be resent on a new connection. Runs on the event loop.
  */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 

@@ -25,9 +25,7 @@ import java.util.Map;
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
-    /**
-     * The Netty pipeline event that is fired when the gRPC server wants to close the connection.
-     */
+    /** The Netty pipeline event fired when the gRPC server wants to close the connection. */
     record Closing() {}
 
     private final EmbeddedChannel client = new EmbeddedChannel();
@@ -64,10 +62,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         var _ = client.close();
     }
 
-    /**
-     * Opens a stream in the tunnel for one gRPC call. Returns the handler to install on the
-     * client's stream.
-     */
+    /** Opens a tunnel stream for one gRPC call. Returns the handler for the client's stream. */
     GrpcRelay relay(Channel ofClient) {
         Http2FrameStream stream = frames.newStream();
         var relay = new GrpcRelay(ofClient, client, stream);
@@ -81,10 +76,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         promise.trySuccess();
     }
 
-    /**
-     * Delivers the gRPC server's bytes in a later event loop task, because the server is still
-     * inside its write call.
-     */
+    /** Delivers bytes in a later event loop task, as the gRPC server is still in its write call. */
     @Override
     public void flush(ChannelHandlerContext context) {
         if (!fromServer.isEmpty()) context.executor().execute(this::deliver);

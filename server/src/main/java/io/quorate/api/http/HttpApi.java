@@ -36,10 +36,7 @@ interface HttpApi {
             return false;
         }
 
-        /**
-         * Whether {@code respond} wrote only part of the last response, and must be called with it
-         * again.
-         */
+        /** Whether {@code respond} must be called again to write the rest of the last response. */
         default boolean hasMoreParts() {
             return false;
         }
@@ -64,13 +61,9 @@ interface HttpApi {
 
     int bodyBytesMax();
 
-    /**
-     * @throws HttpRefusal if the request is invalid
-     */
+    /** Throws {@code HttpRefusal} if the request is invalid. */
     Call<?, ?> translate(HttpRequest request, ByteString body);
 
-    /**
-     * Writes the error response to an HTTP request that was refused before any service was called.
-     */
+    /** Writes the error response to an HTTP request refused before any service was called. */
     void refuse(HttpRefusal why, ResponseWriter out) throws IOException;
 }

@@ -60,10 +60,7 @@ public final class HttpGateway {
             this member is overloaded (limit reached: HTTP connections)
             """;
 
-    /**
-     * Decides whether a Host header names this node. Refusing other names guards against DNS
-     * rebinding.
-     */
+    /** Decides whether a Host header names this node, to guard against DNS rebinding. */
     public interface Hosts {
         boolean isOwn(String host, boolean isEncrypted);
     }
@@ -234,10 +231,7 @@ public final class HttpGateway {
         return () -> new GatewayConnection(client, attributes, apiOfUri, uploads, memory, pool);
     }
 
-    /**
-     * Turns on TCP keep-alive to detect dead clients: HTTP/1.1 has no pings, and a watching client
-     * sends nothing.
-     */
+    /** Detects dead clients, since HTTP/1.1 has no pings and a watching client sends nothing. */
     private static void useTcpKeepAlive(Channel connection) {
         connection.pipeline().remove(IdleClientCloser.class);
         KeepAlive times = KeepAlive.DEFAULT;

@@ -206,8 +206,7 @@ final class KeyApi implements HttpApi {
                     .ifPresentOrElse(
                             prefix -> range.setStart(prefix).setEnd(WireKeys.endOf(prefix)),
                             () -> query.key("end").ifPresent(range::setEnd));
-            // With a prefix, a start key skips the keys before it. Clients use this to get the next
-            // page.
+            // With a prefix, a start key skips earlier keys, so clients can get the next page.
             Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
             query.key("start")
                     .filter(start -> order.compare(start, range.getStart()) > 0)

@@ -217,10 +217,7 @@ final class KeyResponses {
         done(done, done.getHeader(), out);
     }
 
-    /**
-     * Writes the response to a conditional write. If the condition held, it is the same as for an
-     * unconditional write.
-     */
+    /** Writes a conditional write's response: the same as a plain write's if the condition held. */
     private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
         ResponseHeader header = txn.getHeader();
         if (!txn.getResult().getSucceeded()) {

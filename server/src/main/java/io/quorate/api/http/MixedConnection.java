@@ -25,9 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * An HTTP/2 connection on which each stream is either a gRPC call or a request to the HTTP API.
- * gRPC calls pass through the tunnel unchanged, and HTTP requests are translated. Runs on the event
- * loop.
+ * An HTTP/2 connection whose streams are gRPC calls, which pass through the tunnel unchanged, or
+ * requests to the HTTP API, which are translated. Runs on the event loop.
  */
 final class MixedConnection extends ChannelInboundHandlerAdapter {
 
@@ -53,8 +52,7 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                                     .maxConcurrentStreams(STREAMS_MAX)
                                     .maxHeaderListSize(HEADER_BYTES_MAX))
                     .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX)
-                    // Turn off Netty's rate limit on RST_STREAM frames, because a proxy sends the
-                    // resets of all its clients on one connection.
+                    // No limit on resets: a proxy sends all its clients' resets on one connection.
                     .decoderEnforceMaxRstFramesPerWindow(0, 0)
                     .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();

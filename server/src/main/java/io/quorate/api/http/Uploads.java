@@ -22,10 +22,7 @@ final class Uploads {
         return budget.acquire(more) && bytes <= budget.bytesMax() / 2;
     }
 
-    /**
-     * Stops counting a body as an upload, because it has fully arrived. Its bytes stay charged to
-     * the memory budget for requests.
-     */
+    /** Stops counting a fully arrived body as an upload. It still counts as request memory. */
     void complete(long ofBody) {
         bytes -= ofBody;
     }

@@ -55,7 +55,6 @@ final class KvRequests {
             return request.getContext().getKeyspace();
         }
 
-        /** Reads the key in the current state. */
         GetResponse read(KeyValueMachine state, int keyspace, ResponseHeader header) {
             return response(header, state.get(keyspace, key));
         }

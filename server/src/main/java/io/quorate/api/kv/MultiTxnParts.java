@@ -34,17 +34,13 @@ final class MultiTxnParts {
 
     record Place(GroupId group, int keyspace) {}
 
-    /**
-     * @param position the part's index in the request
-     */
+    /** A part, with its index in the request. */
     private record Part(int position, MultiTxnPart request, Place place) {}
 
     /** The parts, sorted by group, and within a group in request order. */
     private final List<Part> parts;
 
-    /**
-     * @param places one for each part of the request
-     */
+    /** Takes one place for each part of the request. */
     MultiTxnParts(MultiTxnRequest request, List<Place> places) {
         this.parts =
                 IntStream.range(0, places.size())
@@ -119,10 +115,7 @@ final class MultiTxnParts {
         return Optional.empty();
     }
 
-    /**
-     * Builds the response from an outcome. The outcome must fit this request, as {@link #matches}
-     * checks.
-     */
+    /** Builds the response from an outcome, which must fit this request ({@link #matches}). */
     MultiTxnResponse response(
             Outcome outcome,
             ReplicaPosition position,

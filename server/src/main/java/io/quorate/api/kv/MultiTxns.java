@@ -52,9 +52,8 @@ public record MultiTxns(
     }
 
     /**
-     * Runs a transaction. This node's list of keyspaces and cluster version come from group 1 and
-     * may be stale. So before refusing because of them, it catches up with group 1 and checks
-     * again.
+     * Runs a transaction. This node's keyspace list and cluster version come from group 1 and may
+     * be stale, so before refusing because of them, it catches up and checks again.
      */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         check(request);
@@ -157,8 +156,7 @@ public record MultiTxns(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
                         (outcome, position) -> parts.response(outcome, position, headers, session));
-        // The two-phase commit driver delays this write's response until the whole transaction
-        // ends.
+        // The two-phase commit driver delays this write's response until the transaction ends.
         ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
         group.mailbox().post(txns.begin(group.failures().group(), input));
     }

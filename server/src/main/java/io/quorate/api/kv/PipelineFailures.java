@@ -73,7 +73,6 @@ public final class PipelineFailures {
         return GrpcErrors.withDetail(why, ApiError.INVALID.detail());
     }
 
-    /** Converts a call's status to the failure of an operation. */
     public static PipelineFailure of(StatusRuntimeException status) {
         Status rpc = GrpcErrors.rpc(status);
         return PipelineFailure.newBuilder()

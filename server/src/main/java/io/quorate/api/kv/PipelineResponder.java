@@ -25,9 +25,7 @@ public final class PipelineResponder {
     private long firstReadNanos;
     private long firstWriteNanos;
 
-    /**
-     * @param send sends a response, and is told the bytes of its results
-     */
+    /** {@code send} sends a response, and is told the bytes of its results. */
     public PipelineResponder(ObjLongConsumer<PipelineResponse> send) {
         this.send = send;
     }

@@ -61,10 +61,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
-    /**
-     * The operations of the last received batch that are not validated yet. A later task on the
-     * event loop validates them.
-     */
+    /** The last batch's operations that a later task on the event loop has yet to validate. */
     private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
 
     /** The operations that have not begun, in the order sent. */
@@ -163,10 +160,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         flushLater();
     }
 
-    /**
-     * Starts the waiting operations that are ready, and reads the client's next batch if there is
-     * capacity.
-     */
+    /** Starts waiting operations that are ready; reads the client's next batch if there is room. */
     private void proceed() {
         if (isClosed) return;
         resume();
@@ -306,9 +300,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         flushLater();
     }
 
-    /**
-     * Begins no more operations, and ends the stream after the responses to those that have begun.
-     */
+    /** Begins no more operations, and ends the stream once those begun are answered. */
     void endWith(StatusRuntimeException why) {
         if (end.isPresent()) return;
         end = Optional.of(why);

@@ -42,16 +42,10 @@ final class RangePager {
     /** The size of a page, in bytes of keys and values. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    /**
-     * How long a view stays open while the caller reads nothing. An open view keeps the store from
-     * reclaiming space.
-     */
+    /** How long an unread view stays open. An open view keeps the store from reclaiming space. */
     private static final long IDLE_SECONDS_MAX = 10;
 
-    /**
-     * How many sorted ranges a node may have open. Each keeps some megabytes until its client has
-     * taken them.
-     */
+    /** The most open sorted ranges per node. Each holds megabytes until its client takes them. */
     private static final int SORTS_MAX = 4;
 
     private final ServerCallStreamObserver<RangeResponse> call;
@@ -70,10 +64,7 @@ final class RangePager {
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
-    /**
-     * Where a new cursor starts: at the first unsent key, or at the range's start if the request
-     * asks for sorting.
-     */
+    /** Where a new cursor starts: the first unsent key, or the range's start for a sorted range. */
     private Bytes next;
 
     private long left;
@@ -218,9 +209,7 @@ final class RangePager {
         cursor = Optional.empty();
     }
 
-    /**
-     * Whether there is memory for another response. If not, sending resumes once memory is free.
-     */
+    /** Whether there is memory for another response. If not, sending resumes once there is. */
     private boolean hasCapacity() {
         if (reads.responseBudget().hasCapacity()) return true;
         reads.responseBudget().whenAvailable(this::schedule);
@@ -292,10 +281,7 @@ final class RangePager {
             reads.close(view);
         }
 
-        /**
-         * Requests a view at the same revision to replace this closed one. Repeated calls do
-         * nothing.
-         */
+        /** Requests a new view at this closed view's revision. Repeated calls do nothing. */
         void reopen() {
             if (isReopening) return;
             isReopening = true;

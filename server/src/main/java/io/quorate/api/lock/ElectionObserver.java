@@ -23,10 +23,7 @@ import java.util.function.BiConsumer;
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 
-    /**
-     * How often the watch reports progress. This is rare, because an observer needs no such
-     * reports.
-     */
+    /** How often the watch reports progress: rarely, because an observer needs no such reports. */
     private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private LockQueue queue;

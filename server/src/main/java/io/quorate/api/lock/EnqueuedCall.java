@@ -31,7 +31,7 @@ final class EnqueuedCall {
                 why -> Responses.fail(call, toClientStatus((StatusRuntimeException) why)));
     }
 
-    /** The error for the client. It says "outcome unknown" unless the queue entry is gone. */
+    /** The client's error. It says "outcome unknown" if the lock's queue entry may still exist. */
     private static StatusRuntimeException toClientStatus(StatusRuntimeException why) {
         Status rpc = GrpcErrors.rpc(why);
         ErrorDetail detail = GrpcErrors.detail(rpc);

@@ -28,10 +28,8 @@ final class LockCommands {
     private LockCommands() {}
 
     /**
-     * The command that adds a lease's entry to a queue, or finds the existing one.
-     *
-     * @param value the value of the entry's key. If absent, a new key gets an empty value, and an
-     *     existing key keeps its value
+     * The command that adds a lease's entry to a queue, or finds the existing one. Without a {@code
+     * value}, a new entry's key gets an empty value, and an existing key keeps its own.
      */
     static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
@@ -64,10 +62,7 @@ final class LockCommands {
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
-    /**
-     * The command that removes a queue entry if it still exists. Throws a gRPC error if the fence
-     * is invalid.
-     */
+    /** The command to remove a queue entry, if present. Throws a gRPC error for a bad fence. */
     static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
         Fence place = fence(keyspace, wireFence);
         var key = new Keys.One(place.keyspace(), place.key());
@@ -90,9 +85,7 @@ final class LockCommands {
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
-    /**
-     * The command that changes a queue entry's value. Throws a gRPC error if the fence is invalid.
-     */
+    /** The command that changes a queue entry's value. Throws a gRPC error for an invalid fence. */
     static Command proclaim(int keyspace, io.quorate.v1.Fence wireFence, Bytes value) {
         Fence place = fence(keyspace, wireFence);
         long lease = LockQueue.lease(place.key()).orElse(0);

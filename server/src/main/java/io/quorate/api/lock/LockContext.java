@@ -15,18 +15,10 @@ import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
-/**
- * The dependencies and operations that locks and elections share.
- *
- * @param clock monotonic, in nanoseconds
- */
+/** What locks and elections share. The {@code clock} is monotonic, in nanoseconds. */
 public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
 
-    /**
-     * Removes a queue entry and responds to the call.
-     *
-     * @param response makes the response from the header and from whether the entry still existed
-     */
+    /** Removes a queue entry and responds. {@code response} is told if the entry still existed. */
     <R> void dequeue(
             Fence place,
             StreamObserver<R> responses,

@@ -44,17 +44,13 @@ record LockQueue(int keyspace, Bytes name) {
         /** The entry is first in the queue, so its client holds the lock. */
         record First() implements Rank {}
 
-        /**
-         * The entry waits in the lock's queue; {@code key} is the key of the entry just ahead of
-         * it.
-         */
+        /** The entry waits in the lock's queue, just behind the entry with this key. */
         record Behind(Bytes key) implements Rank {}
     }
 
     /**
-     * The queue of the named lock, in the default keyspace. Once the request's keyspace is known,
-     * call {@link #in} to get the queue in that keyspace. Throws a gRPC error if the name is
-     * invalid.
+     * The queue of the named lock in the default keyspace; call {@link #in} once the request's
+     * keyspace is known. Throws a gRPC error if the name is invalid.
      */
     static LockQueue of(ByteString name) {
         if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
@@ -98,9 +94,7 @@ record LockQueue(int keyspace, Bytes name) {
         return Bytes.wrap(key);
     }
 
-    /**
-     * Parses the lease id from the key of a lock queue entry; empty if the key has another form.
-     */
+    /** Parses the lease id from a lock queue entry's key; empty if the key has another form. */
     static OptionalLong lease(Bytes key) {
         int slash = key.size() - 1;
         while (slash >= 0 && key.at(slash) != SLASH) slash--;
@@ -113,8 +107,7 @@ record LockQueue(int keyspace, Bytes name) {
             if (!isDigit) return OptionalLong.empty();
             lease = lease << 4 | Character.digit(digit, 16);
         }
-        // Reject lease id 0, which means "no lease". Otherwise an ordinary key NAME/0 would count
-        // as a queue entry.
+        // Reject lease id 0 ("no lease"), or an ordinary key NAME/0 would count as a queue entry.
         return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
     }
 
@@ -125,10 +118,7 @@ record LockQueue(int keyspace, Bytes name) {
                 && live.key().equals(key(lease.getAsLong()));
     }
 
-    /**
-     * Whether this version of a key is still a queue entry: attached to the lease whose id is in
-     * the key's name.
-     */
+    /** Whether this version is still a queue entry: attached to the lease that its key names. */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }

@@ -60,9 +60,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private Optional<OneShotWatch> watch = Optional.empty();
 
     /**
-     * Throws a gRPC error if the request is invalid.
-     *
-     * @param value the value for the entry's key; if absent, the key keeps its value
+     * Throws a gRPC error if the request is invalid. If {@code value} is absent, the key of the
+     * queue entry keeps its value.
      */
     LockWaiter(
             LockContext context,
@@ -202,9 +201,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         enqueuedCall.onError(why);
     }
 
-    /**
-     * @param isFirst whether the entry is first in the queue; if not, the wait has timed out
-     */
+    /** {@code isFirst} tells whether the entry heads the queue; if not, the wait has timed out. */
     private void respond(ResponseHeader seen, boolean isFirst) {
         var response = LockResponse.newBuilder().setHeader(seen).setHeld(isFirst);
         response.getFenceBuilder()

@@ -43,10 +43,7 @@ final class PageWindow {
         latestPageBytes = pageBytes;
     }
 
-    /**
-     * Starts waiting reads while there is room. It does nothing if it is called recursively, by a
-     * read that ends at once.
-     */
+    /** Starts waiting reads while there is room. A read that ends at once cannot re-enter this. */
     private void admit() {
         if (isAdmitting) return;
         isAdmitting = true;

@@ -31,17 +31,11 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Describes and repairs a quorum keyspace. Both work even while the metadata group (group 1) has no
- * majority.
- */
+/** Describes and repairs a quorum keyspace, even while group 1 (metadata) has no majority. */
 public record RingKeyspaceService(ServedRing ring, RingResponses replies)
         implements BindableService {
 
-    /**
-     * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
-     * replica.
-     */
+    /** A quorum keyspace as protobuf, with the key and byte counts of this node's replica. */
     public static Keyspace toWire(ServedRing held) {
         return toWire(held, held.keyspace().with(held.limits().get()), Optional.empty());
     }

@@ -82,10 +82,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         isBegun = true;
     }
 
-    /**
-     * Starts the batch. Its memory stays charged until the ring replies, even if the client has
-     * gone.
-     */
+    /** Starts the batch. Its memory is charged until the ring replies, even if the client left. */
     private void begin(PipelineRequest batch) {
         isBegun = true;
         begunNanos = System.nanoTime();
@@ -142,9 +139,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
             this.kind = kind;
         }
 
-        /**
-         * Returns an observer for one operation, which stores its response or error in this result.
-         */
+        /** An observer that stores one operation's response or error in this result. */
         <A> StreamObserver<A> of(
                 BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> set) {
             return Observers.of(

@@ -16,10 +16,7 @@ import io.quorate.v1.RangeResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Reads a range from a ring page by page, as fast as the client takes the pages. Runs on the event
- * loop.
- */
+/** Reads a ring's range page by page, as fast as the client takes them. Runs on the event loop. */
 final class RingRangeStream {
 
     private final RangeRequest request;
@@ -118,8 +115,7 @@ final class RingRangeStream {
         call.onNext(page.build());
         from = found.next().get();
         options = options.forNextPage(found.session());
-        // Read the next page in a later task. Otherwise all pages would be read in one event loop
-        // iteration, and block other work.
+        // Read the next page in a later task, so that the pages do not block the event loop.
         responseMemory.whenAvailable(this::readNext);
     }
 

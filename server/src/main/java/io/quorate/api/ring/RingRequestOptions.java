@@ -12,11 +12,7 @@ import io.quorate.v1.RequestContext;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * The validated options of a request to a ring.
- *
- * @param token the session token, if the request has one
- */
+/** The validated options of a request to a ring, with its session token if it has one. */
 record RingRequestOptions(
         RequestContext context, Optional<SessionTokenState> token, RingRequest.Options terms) {
 

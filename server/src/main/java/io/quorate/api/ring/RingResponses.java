@@ -40,9 +40,8 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
 
     /**
-     * Submits a request to the ring. If that fails, this ends the client's call.
-     *
-     * @param releaseMemory releases the call's memory, whatever the reply is
+     * Submits a request to the ring, and ends the client's call if that fails. Runs {@code
+     * releaseMemory} whatever the reply is.
      */
     <R extends RingReply> void submit(
             RingRequest call,

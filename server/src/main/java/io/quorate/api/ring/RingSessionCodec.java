@@ -17,10 +17,8 @@ final class RingSessionCodec {
     private RingSessionCodec() {}
 
     /**
-     * Decodes a ring session. Throws a gRPC error for a malformed floor (the writes that the
-     * session has read or made) or an unknown guarantee.
-     *
-     * @param requested empty for all guarantees
+     * Decodes a ring session; an empty {@code requested} means all guarantees. Throws a gRPC error
+     * for an unknown guarantee or a malformed floor (the writes the session has read or made).
      */
     static RingSession session(RingFloor floor, List<SessionGuarantee> requested) {
         var guarantees =

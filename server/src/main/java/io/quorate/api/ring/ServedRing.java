@@ -37,9 +37,8 @@ public record ServedRing(
         Supplier<KeyspaceLimits> limits) {
 
     /**
-     * Throws a gRPC error if this node was removed from the cluster, or the name is not this
-     * keyspace's. A removed node must not serve keys, because it would not learn if the keyspace
-     * were deleted.
+     * Throws a gRPC error if the name is not this keyspace's, or this node has left the cluster. A
+     * removed node must not serve keys: it would not learn if the keyspace were deleted.
      */
     void checkServes(String name) {
         if (isRemoved.getAsBoolean()) throw KeyspaceErrors.nodeRemoved();

@@ -38,9 +38,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Submits changes of users and roles to group 1, and reads them. Runs on the event loop.
- *
- * @param otherLeader a channel to the peer port of group 1's leader, if that is another member
+ * Submits changes of users and roles to group 1, and reads them. Runs on the event loop. {@code
+ * otherLeader} is a channel to the peer port of group 1's leader, if that is another member.
  */
 public record AccountChanges(
         EventLoop loop,
@@ -161,8 +160,7 @@ public record AccountChanges(
 
     /**
      * Does a linearizable read of the accounts. Requires root, and that authentication is on.
-     *
-     * @param then may throw a gRPC error, which fails the call
+     * {@code then} may throw a gRPC error, which fails the call.
      */
     void read(StreamObserver<?> call, BiConsumer<KeyValueMachine, ResponseHeader> then) {
         Permit permit = Permit.ofCall();

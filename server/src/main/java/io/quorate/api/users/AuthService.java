@@ -40,9 +40,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     /** What has to hold in the cluster before authentication is turned on. */
     public interface Precondition {
-        /**
-         * Runs a task if the precondition holds, or else fails the call. May throw a gRPC error.
-         */
+        /** Runs a task if the precondition holds, else fails the call. May throw a gRPC error. */
         void require(StreamObserver<?> call, Runnable then);
     }
 
@@ -52,10 +50,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private final Precondition canEnable;
     private final Supplier<ResponseHeader> header;
 
-    /**
-     * @param header supplies a response header from this node's replica of group 1, which may be
-     *     stale
-     */
+    /** {@code header} comes from this node's replica of group 1, which may be stale. */
     public AuthService(
             AccountChanges changes, Precondition canEnable, Supplier<ResponseHeader> header) {
         this.access = changes.access();

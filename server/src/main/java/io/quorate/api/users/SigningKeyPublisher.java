@@ -25,10 +25,7 @@ final class SigningKeyPublisher {
     /** How long a sign-in waits until other members can verify its token. */
     private static final long PUBLISH_SECONDS_MAX = 2;
 
-    /**
-     * How often this member retries publishing its token-signing public key in the Raft or Paxos
-     * log.
-     */
+    /** How often this member retries publishing its token-signing public key in the log. */
     private static final long RETRY_SECONDS = 1;
 
     private final AccountChanges changes;
@@ -45,8 +42,7 @@ final class SigningKeyPublisher {
 
     /**
      * Publishes this node's public key for verifying its tokens, unless the log already has it.
-     *
-     * @param then runs when publishing has succeeded, failed or timed out
+     * Then runs {@code then}, even after a failure or timeout.
      */
     void publish(Runnable then) {
         Accounts accounts = changes.access().rights().first();

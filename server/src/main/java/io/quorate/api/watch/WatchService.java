@@ -27,10 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/**
- * Serves watches. It checks requests, and the watch hub, which all watches of a group share, sends
- * the changes.
- */
+/** Checks watch requests. The watch hub, shared by all watches of a group, sends the changes. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
 
     /**
@@ -51,9 +48,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     /** The longest interval between progress notifications that a client may ask for. */
     private static final long PROGRESS_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    /**
-     * The default progress interval. 10,000 idle watches then cost about 170 responses a second.
-     */
+    /** The default progress interval. 10,000 idle watches then cost about 170 responses/s. */
     private static final long PROGRESS_MS_DEFAULT = TimeUnit.MINUTES.toMillis(1);
 
     final GroupContext group;

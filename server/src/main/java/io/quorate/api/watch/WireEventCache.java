@@ -13,16 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches the wire form of watch events. Watches of the same key get the same event one after the
- * other, so it is usually encoded only once. All groups of a node share one cache. Used on the
- * event loop.
+ * Caches the wire form of watch events for all groups of a node. Watches of the same key get the
+ * same event one after the other, so it is usually encoded only once. Used on the event loop.
  */
 public final class WireEventCache {
 
-    /**
-     * The heap overhead of a cached event, beyond its key and values: the event, its wire form and
-     * a map entry.
-     */
+    /** Heap overhead per cached event beyond key and values: the event, wire form and map entry. */
     private static final int OBJECT_BYTES = 640;
 
     private record CacheKey(ChangeId change, boolean hasPrevious) {}
@@ -33,9 +29,7 @@ public final class WireEventCache {
     private final int bytesMax;
     private long bytes;
 
-    /**
-     * @param bytesMax the cache's heap limit; a single event may exceed it
-     */
+    /** {@code bytesMax} is the cache's heap limit; a single event may exceed it. */
     public WireEventCache(int bytesMax) {
         this.bytesMax = bytesMax;
     }

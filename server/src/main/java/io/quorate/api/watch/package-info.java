@@ -1,6 +1,5 @@
 /**
- * The service for watches. It must not know other services, nor how changes are found.
- *
- * <p>Start reading at {@link io.quorate.api.watch.WatchService}.
+ * The service for watches. It must not know other services, nor how changes are found. Start
+ * reading at {@link io.quorate.api.watch.WatchService}.
  */
 package io.quorate.api.watch;

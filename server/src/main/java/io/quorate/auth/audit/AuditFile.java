@@ -57,11 +57,7 @@ public final class AuditFile implements AutoCloseable {
     private boolean isFailing;
     private boolean isClosed;
 
-    /**
-     * Opens the file, and makes it if it is missing.
-     *
-     * @throws IOException whose message names the file and the cause
-     */
+    /** Opens or creates the file. An exception's message names the file and the cause. */
     public static AuditFile open(Path path) throws IOException {
         return new AuditFile(path, QUEUE_BYTES_MAX, System::nanoTime);
     }
@@ -173,10 +169,7 @@ public final class AuditFile implements AutoCloseable {
         return wasFailing;
     }
 
-    /**
-     * Records a failed write, and schedules a retry. Returns true if the write before it had
-     * succeeded.
-     */
+    /** Records a failed write and schedules a retry. Returns true if the previous one succeeded. */
     private synchronized boolean failed() {
         boolean wasFailing = isFailing;
         isFailing = true;

@@ -39,10 +39,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private static final String OK = "OK";
 
-    /**
-     * The outcome to log if the client left before the result was known. A write may still have
-     * been applied.
-     */
+    /** The outcome if the client left before the result was known. A write may still be applied. */
     private static final String CANCELLED = "CANCELLED";
 
     private record Operation(String call, RequestSubject subject) {
@@ -56,9 +53,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Origin origin;
     private final String name;
 
-    /**
-     * The pipeline's operations that await results, in the order in which the results will come.
-     */
+    /** The pipeline's operations that await results, in the order that the results will come. */
     private final Queue<Operation> pending = new ArrayDeque<>();
 
     /**

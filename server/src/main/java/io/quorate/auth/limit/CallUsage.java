@@ -21,10 +21,7 @@ public final class CallUsage {
     private final ServerCall<?, ?> call;
     private final InetSocketAddress connection;
 
-    /**
-     * The requests with unanswered operations, oldest first. Each holds memory until fully
-     * answered.
-     */
+    /** The requests not fully answered, oldest first. Each holds memory until it is. */
     private final Queue<RequestCost> unanswered = new ArrayDeque<>();
 
     /** How many operations of the {@code unanswered} requests already have a response. */

@@ -18,12 +18,10 @@ final class Rate {
 
     private final double nanosPerUnit;
 
-    /** When the bucket is full again. */
+    /** The time at which the token bucket will be full again. */
     private long fullNanos;
 
-    /**
-     * @param perSecond 0 for no limit
-     */
+    /** A {@code perSecond} of 0 means no limit. */
     Rate(long perSecond, long nowNanos) {
         this.nanosPerUnit = perSecond == 0 ? 0 : (double) BURST_NANOS / perSecond;
         this.fullNanos = nowNanos;

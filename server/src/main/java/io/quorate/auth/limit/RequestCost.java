@@ -6,18 +6,14 @@ import io.quorate.call.memory.CallMeter;
 import io.quorate.v1.PipelineRequest;
 
 /**
- * What a request counts toward the limits of its user.
- *
- * @param bytes the size of the request on the wire
- * @param memoryBytes the memory that the request takes while it waits for its response
+ * What a request counts toward the limits of its user. {@code bytes} is its size on the wire, and
+ * {@code memoryBytes} the memory that it takes while it waits for its response.
  */
 public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes) {
 
     public enum Kind {
         ORDINARY,
-        /**
-         * A keep-alive. It has its own rate, so that a user at its limit keeps leases and locks.
-         */
+        /** A keep-alive. Has its own rate, so a user at its limit keeps leases and locks. */
         RENEWAL,
         WATCH
     }

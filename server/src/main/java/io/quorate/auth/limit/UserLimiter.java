@@ -27,9 +27,7 @@ public final class UserLimiter {
     private final LongSupplier clock;
     private final Map<Long, UserUsage> users = new HashMap<>();
 
-    /**
-     * @param clock monotonic, in nanoseconds
-     */
+    /** The {@code clock} is monotonic, in nanoseconds. */
     public UserLimiter(
             UserLimits limits,
             CallMemory memory,

@@ -11,10 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** One user's current resource usage at this member. Callers synchronize on it. */
 final class UserUsage {
 
-    /**
-     * The retry delay at the limit on connections or watches. It is a guess, because nobody knows
-     * when one of them will close.
-     */
+    /** The retry delay at the limit on connections or watches: a guess at when one will close. */
     private static final long PLACE_RETRY_MILLIS = 1_000;
 
     private static final long MEMORY_RETRY_MILLIS = 20;
@@ -32,10 +29,7 @@ final class UserUsage {
     private long requestBytes;
     private long responseBytes;
 
-    /**
-     * @param requestBudget the bytes that the requests of all users may hold
-     * @param responseBudget the same for responses
-     */
+    /** The budgets are the bytes that all users' requests, and all their responses, may hold. */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();

@@ -20,9 +20,7 @@ import java.util.regex.Pattern;
 /**
  * A config file in UTF-8, with one {@code key: value} or {@code key = value} on each line. A {@code
  * #} at the start of a line or after a blank begins a comment. There are no quotes and no sections.
- *
- * @param settings the settings in the file
- * @param problems what is wrong with it, one line each
+ * Each of the {@code problems} is one line.
  */
 record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
 
@@ -60,9 +58,7 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
         return new ConfigFile(Map.of(), List.of(problem));
     }
 
-    /**
-     * Parses the text of a file, with or without a byte order mark, and with any kind of line ends.
-     */
+    /** Parses a file's text, with or without a byte order mark, and with any line ends. */
     static ConfigFile parse(String name, String text) {
         Map<Setting, RawSetting> settings = new TreeMap<>();
         List<String> problems = new ArrayList<>();

@@ -16,10 +16,7 @@ import java.util.regex.Pattern;
  */
 final class EnvironmentSettings {
 
-    /**
-     * Variables to ignore: the launcher's JVM options, and those that Kubernetes injects for a
-     * service named kvd.
-     */
+    /** Ignored: the launcher's JVM options, and what Kubernetes injects for a service named kvd. */
     private static final Pattern IGNORED =
             Pattern.compile("KVD_(JAVA_OPTS|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_.*)");
 

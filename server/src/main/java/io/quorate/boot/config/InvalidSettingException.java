@@ -1,9 +1,6 @@
 package io.quorate.boot.config;
 
-/**
- * The text of a setting is invalid. The message is one line: what is wrong, and what would be
- * right.
- */
+/** A setting's text is invalid. The one-line message says what is wrong and what would be right. */
 final class InvalidSettingException extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -38,9 +38,8 @@ public final class KvdCommandLine {
         record MakeSoleSurvivor(KvdConfig config) implements Action {}
 
         /**
-         * Print the text on standard output, and exit with {@code ExitCode.DONE}.
-         *
-         * @param note for standard error, where it does not disturb a script that reads the text
+         * Print the text on standard output, and exit with {@code ExitCode.DONE}. The note goes to
+         * standard error, where it does not disturb a script that reads the text.
          */
         record Print(String text, String note) implements Action {
             Print(String text) {

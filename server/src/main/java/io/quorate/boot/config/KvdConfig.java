@@ -22,10 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * The checked, complete and immutable configuration of a node, with one record for each {@link
- * Setting.Group}.
- */
+/** A node's checked, complete, immutable configuration: one record per {@link Setting.Group}. */
 public record KvdConfig(
         Node node,
         Cluster cluster,
@@ -94,7 +91,6 @@ public record KvdConfig(
     /**
      * The settings of the consensus engine.
      *
-     * @param engine the consensus engine
      * @param electionTimeout the least time without a leader after which a follower campaigns
      * @param hasLeaderLease whether leaders serve reads under a lease
      * @param heartbeat how often an idle leader sends a heartbeat
@@ -153,7 +149,6 @@ public record KvdConfig(
      * The settings of the console, the log, and the HTTP and etcd APIs.
      *
      * @param allowsConsoleWrites whether the console may change keys
-     * @param logLevel how much is logged
      * @param etcdVersion the version that the etcd API reports
      * @param httpHosts extra Host header values accepted over plain HTTP, besides this node's
      *     addresses

@@ -255,7 +255,6 @@ final class SettingParsers {
         return oneOf(LogLevel.class, "is not a level; the levels are ").parse(text);
     }
 
-    /** Parses the name of one of an enum's constants. */
     static <E extends Enum<E>> Parser<E> oneOf(Class<E> choices) {
         return oneOf(choices, "is none of ");
     }

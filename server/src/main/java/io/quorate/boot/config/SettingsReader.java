@@ -21,10 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Validates the texts of the settings and builds a {@link KvdConfig}, or reports all their problems
- * at once.
- */
+/** Builds a {@link KvdConfig} from the settings' texts, or reports all their problems at once. */
 final class SettingsReader {
 
     /** The highest per-user limit that can be set; more than a member can serve. */
@@ -129,9 +126,7 @@ final class SettingsReader {
         return new RawSetting(setting.defaultValue().orElseThrow(), RawSetting.DEFAULT);
     }
 
-    /**
-     * Parses a setting; empty if it is unset or invalid. An invalid one is added to the problems.
-     */
+    /** Parses a setting; empty if unset or invalid. An invalid one is added to the problems. */
     private <T> Optional<T> read(Setting setting, Parser<T> parser) {
         if (given.containsKey(setting)) return parse(setting, given.get(setting), parser);
         return setting.defaultValue().flatMap(_ -> parse(setting, defaultOf(setting), parser));

@@ -32,7 +32,6 @@ final class KeyBrowser {
 
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
-    /** Answers a query of the console, as JSON. */
     CompletionStage<String> query(InternalKeyReader keys, Query question) {
         if (!permits.tryAcquire()) {
             return CompletableFuture.failedStage(

@@ -24,10 +24,7 @@ public final class RecentEvents {
     private final ArrayDeque<RecentEvent> events = new ArrayDeque<>();
     private long lastNumber;
 
-    /**
-     * Adds an event. An event that repeats is listed only once, so that it does not push out the
-     * others.
-     */
+    /** Adds an event. A repeated one is listed only once, so that it does not push out others. */
     public synchronized void add(Kind kind, String text) {
         int times = 1;
         RecentEvent last = events.peekLast();

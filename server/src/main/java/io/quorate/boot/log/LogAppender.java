@@ -26,10 +26,7 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
                     .map(name -> Logging.PROJECT_PACKAGE + "." + name + ".")
                     .toList();
 
-    /**
-     * The log queue's size: a few thousand lines, more than a node with many groups logs at
-     * startup.
-     */
+    /** The queue's size: a few thousand lines, more than a startup with many groups logs. */
     static final int QUEUE_BYTES_MAX = 512 << 10;
 
     private final LogLayout layout = new LogLayout();

@@ -10,9 +10,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * Formats each event as one line: UTC time, level, thread, class, then what happened with its facts
- * as key=value, and then the exception. Characters that would break the line or control a terminal
- * become blanks.
+ * Formats each event as one line: UTC time, level, thread, class, message with key=value facts, and
+ * exception. Characters that would break the line or control a terminal become blanks.
  */
 public final class LogLayout extends LayoutBase<ILoggingEvent> {
 

@@ -26,10 +26,8 @@ final class LogRateLimiter {
     private long suppressed;
 
     /**
-     * Counts a line against its kind's limit.
-     *
-     * @return empty if the line must be suppressed; otherwise how many of its kind were suppressed
-     *     since the last one
+     * Counts a line against its kind's limit. Returns empty if the line must be suppressed, or else
+     * how many of its kind were suppressed since the last one.
      */
     synchronized OptionalLong admit(String kind, long nowNanos) {
         Period period = periods.computeIfAbsent(kind, _ -> new Period());

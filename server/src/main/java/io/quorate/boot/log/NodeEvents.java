@@ -38,9 +38,7 @@ public final class NodeEvents implements ReplicaObserver {
     private final Consumer<Boolean> leaderKnown;
     private boolean isStalled;
 
-    /**
-     * @param leaderKnown called at each leader change of group 1, with whether a leader is known
-     */
+    /** {@code leaderKnown} is told at each leader change of group 1 whether a leader is known. */
     public NodeEvents(
             GroupId group,
             EngineKind engine,

@@ -82,9 +82,8 @@ final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Opens a backup, and validates its header and first manifest.
-     *
-     * @throws InvalidBackupException if it is corrupt or not a snapshot
+     * Opens a backup, and validates its header and first manifest. Throws {@code
+     * InvalidBackupException} if it is corrupt or not a snapshot.
      */
     static BackupReader open(Path file) throws IOException {
         try {
@@ -123,10 +122,7 @@ final class BackupReader implements AutoCloseable {
         return first;
     }
 
-    /**
-     * Checks that the backup has a section for each group and ring that group 1 lists, in that
-     * order.
-     */
+    /** Checks that the backup has a section for each group and ring listed in group 1, in order. */
     void requireAllGroups(List<KeyspaceLocation> locations) throws InvalidBackupException {
         List<Integer> otherGroups = frame.otherGroups();
         for (KeyspaceLocation location : locations) {
@@ -141,10 +137,7 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /**
-     * The manifest of the next group in the backup; empty if that group was deleted during the
-     * backup.
-     */
+    /** The next group's manifest; empty if that group was deleted during the backup. */
     Optional<Manifest> next() throws IOException {
         Bytes encoded = Bytes.wrap(frame.readManifest());
         return encoded.size() == 0 ? Optional.empty() : Optional.of(decode(encoded));
@@ -155,10 +148,9 @@ final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Installs the backup's current section as the live state of a group, and checks each byte.
-     *
-     * @throws InvalidBackupException if something is corrupt or missing; the live state is then as
-     *     before
+     * Installs the backup's current section as a group's live state, and checks each byte. If
+     * anything is corrupt or missing, throws {@code InvalidBackupException} and keeps the old
+     * state.
      */
     void installPart(StateDirectories directories, Manifest manifest) throws IOException {
         Bytes name = manifest.id();

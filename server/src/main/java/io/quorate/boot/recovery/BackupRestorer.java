@@ -120,9 +120,8 @@ final class BackupRestorer {
     }
 
     /**
-     * Identifies a restored cluster's initial state: a hash of the snapshot and of this release's
-     * rules for restoring. So nodes whose releases restore the same file differently get different
-     * ids, and refuse to form a cluster.
+     * Identifies a restored cluster's initial state: a hash of the snapshot and this release's
+     * restore rules. So nodes that restore the same file differently refuse to form a cluster.
      */
     private static Bytes restoreId(Bytes snapshot) {
         var hash = new ContentHash();
@@ -160,9 +159,7 @@ final class BackupRestorer {
         restorer.createJournal(FileDisk.open(journal), NodeStorage.journalLimits(config));
     }
 
-    /**
-     * Restores the states of all groups and rings. Returns the roster, the file that lists them.
-     */
+    /** Restores the states of all groups and rings. Returns the roster file, which lists them. */
     RosterFile restoreStates() throws IOException {
         try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
             KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
@@ -210,10 +207,7 @@ final class BackupRestorer {
         }
     }
 
-    /**
-     * Restores a quorum keyspace from the backup. Every member gets all saved rows, and the
-     * keyspace gets a new replica set.
-     */
+    /** Restores a quorum keyspace, with a new replica set. Every member gets all saved rows. */
     private void restoreRing(KeyspaceLocation location, Manifest part) throws IOException {
         GroupId ring = location.group();
         try (StateDirectories directories = stateOpener.open(ring, StateKind.RING)) {
@@ -237,10 +231,7 @@ final class BackupRestorer {
         if (first.apply(List.of(entry)).isEmpty() || !directories.flush()) throw diskFull();
     }
 
-    /**
-     * Restores one group from its section of the backup, in a new epoch and without the members of
-     * the old cluster.
-     */
+    /** Restores a group from its part of the backup, in a new epoch and without the old members. */
     private KeyValueMachine restoreState(GroupId group, Manifest part, StateDirectories directories)
             throws IOException {
         backup.installPart(directories, part);

@@ -54,10 +54,8 @@ public final class SoleSurvivor {
     private SoleSurvivor() {}
 
     /**
-     * Makes the node the only member. It must be down.
-     *
-     * @return the result, as one line for the operator
-     * @throws StartupException if the node runs or has no usable data; nothing has then changed
+     * Makes the node, which must be down, the only member. Returns one line for the operator.
+     * Throws, and changes nothing, if the node runs or has no usable data.
      */
     public static String recover(KvdConfig given) throws StartupException {
         if (given.cluster().restoreFrom().isPresent()) {
@@ -143,8 +141,6 @@ public final class SoleSurvivor {
     /**
      * The journal records that make this node the only member of each group. Groups in which it
      * already is the only member are skipped.
-     *
-     * @param soleMember the new membership, from {@link #soleMember}
      */
     static List<GroupAppend> records(List<GroupLog> logs, Members soleMember)
             throws StartupException {
@@ -197,9 +193,7 @@ public final class SoleSurvivor {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();
     }
 
-    /**
-     * The recovered state as a contiguous log. For Paxos, that is the slots before the first gap.
-     */
+    /** The recovered state as a contiguous log: for Paxos, the slots before the first gap. */
     private static RecoveredState asLog(EngineKind engine, RecoveredState found) {
         if (engine == EngineKind.RAFT) return found;
         long last = Math.max(found.base().index(), found.acceptedRounds().learned());

@@ -49,10 +49,7 @@ public record DataDirectory(
     private static final String JOURNAL = "journal";
     private static final String STORE = "store";
 
-    /**
-     * The names that a directory may contain before it has an identity file. A new ext4 file system
-     * has lost+found.
-     */
+    /** The names allowed before the identity file exists. New ext4 file systems have lost+found. */
     private static final Set<String> BEFORE_IDENTITY =
             Set.of(DirectoryLock.FILE, JOURNAL, STORE, IdentityFile.FILE + ".new", "lost+found");
 
@@ -62,9 +59,8 @@ public record DataDirectory(
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
-     * Opens a node's directory. Creates it if it is missing or empty.
-     *
-     * @throws DataDirectoryException if this node must not use it, with the reason
+     * Opens a node's directory, or creates it if missing or empty. Throws with the reason if this
+     * node must not use it.
      */
     public static DataDirectory open(Path path, NodeId node, long clusterId, EngineKind engine)
             throws DataDirectoryException {
@@ -172,10 +168,8 @@ public record DataDirectory(
     }
 
     /**
-     * Makes the directory accessible to its owner alone. If that fails, kvd refuses a directory
-     * that every user can write to.
-     *
-     * @return a warning, if the directory was open to others
+     * Makes the directory accessible to its owner alone, and returns a warning if it was open to
+     * others. If that fails, kvd refuses a directory that every user can write to.
      */
     private static Optional<String> restrictToOwner(Path path) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);

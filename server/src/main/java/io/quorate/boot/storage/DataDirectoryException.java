@@ -16,10 +16,7 @@ public final class DataDirectoryException extends IOException {
         super("data directory " + directory + ": " + why, cause);
     }
 
-    /**
-     * The exception for a corrupt file. {@code consequence} says what kvd cannot do without the
-     * file.
-     */
+    /** The exception for a corrupt file. {@code consequence} says what kvd cannot do without it. */
     static DataDirectoryException corruptFile(Path directory, String file, String consequence) {
         return new DataDirectoryException(
                 directory, "its file '" + file + "' is damaged, " + consequence);

@@ -19,9 +19,7 @@ record DirectoryLock(FileChannel directory, FileChannel file) implements Closeab
 
     static final String FILE = "lock";
 
-    /**
-     * @throws DataDirectoryException if another node holds the lock
-     */
+    /** Throws a {@link DataDirectoryException} if another node holds the lock. */
     static DirectoryLock acquire(Path path) throws IOException {
         FileChannel directory = FileChannel.open(path, StandardOpenOption.READ);
         try (var guard = new CloseGuard(directory::close)) {

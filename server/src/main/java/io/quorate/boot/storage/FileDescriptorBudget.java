@@ -8,10 +8,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Divides the file descriptors of this process, so that client connections can never starve the
+ * Divides the process's limit on open files, so that client connections can never starve the
  * stores. Each group and each ring has a store.
- *
- * @param limit the process's limit on open files
  */
 public record FileDescriptorBudget(long limit) {
 

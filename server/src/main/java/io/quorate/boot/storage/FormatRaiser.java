@@ -10,9 +10,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Raises the format in the file {@code identity} when the cluster's version has risen, so that an
- * older release refuses the directory with a message. The event loop calls this class, and a
- * background thread writes the file.
+ * Raises the format in the file {@code identity} with the cluster version, so that an older release
+ * refuses the directory with a message. Called on the event loop; a background thread writes.
  */
 public final class FormatRaiser implements AutoCloseable {
 
@@ -31,10 +30,7 @@ public final class FormatRaiser implements AutoCloseable {
         this.dataDir = dataDir;
     }
 
-    /**
-     * Upgrades the data directory's format version in the background, if this cluster version needs
-     * a higher one.
-     */
+    /** Upgrades the data directory's format in the background, if the cluster version needs it. */
     public void follow(long nowNanos, int clusterVersion) {
         int format = IdentityFile.formatOf(clusterVersion);
         if (format <= written || (format == tried && nowNanos - triedNanos < RETRY_NANOS)) return;

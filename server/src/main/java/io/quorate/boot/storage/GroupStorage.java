@@ -60,7 +60,6 @@ public record GroupStorage<S>(
     public record Opener(
             KvdConfig config, ResourceBudgets budgets, StoreListener listener, LogSource log) {
 
-        /** A loaded state, with its last applied entry and its members. */
         private record Loaded<S>(S state, LogId applied, Members members) {}
 
         private interface Loader<S> {

@@ -83,9 +83,8 @@ public record IdentityFile(
     }
 
     /**
-     * The data directory's format number for a cluster version. The number rises with each cluster
-     * version after {@code WITH_SITES}, so that an older release refuses data that it cannot
-     * decode.
+     * The data directory's format number for a cluster version. It rises with each version after
+     * {@code WITH_SITES}, so that an older release refuses data that it cannot decode.
      */
     static int formatOf(int clusterVersion) {
         return clusterVersion <= ClusterVersion.WITH_SITES

@@ -21,15 +21,10 @@ public record MemoryBudget(long heapLimit, long directLimit) {
 
     private static final long MIB = 1 << 20;
 
-    /**
-     * The usable part of the default 384 MiB heap. On a smaller heap, the fixed budgets shrink in
-     * proportion.
-     */
+    /** The usable part of the default 384 MiB heap. Smaller heaps scale the fixed budgets down. */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
-    /**
-     * The heap that a node needs before any group: 12 MiB were measured, not counting the cache.
-     */
+    /** The heap that a node needs before any group: 12 MiB measured, not counting the cache. */
     private static final long RUNTIME_BYTES = 16 * MIB;
 
     /** The heap budget for each group or ring. An idle group uses 120 KiB, a ring 40 KiB. */
@@ -52,10 +47,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
     }
 
-    /**
-     * The budget of an embedded node: the JVM's memory limits, capped at those that the launcher
-     * script sets for {@code kvd}.
-     */
+    /** An embedded node's budget: the JVM's memory limits, capped at those of kvd's launcher. */
     public static MemoryBudget ofEmbeddedNode() {
         MemoryBudget all = ofProcess();
         return new MemoryBudget(
@@ -118,11 +110,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return fullBytes * usable / (FULL_HEAP_BYTES - RUNTIME_BYTES);
     }
 
-    /**
-     * The worst-case heap usage, with all budgets used up at once.
-     *
-     * @param groups consensus groups, with group 1
-     */
+    /** The worst-case heap usage, with all budgets full. {@code groups} includes group 1. */
     long heapBytes(int groups, int rings) {
         long caches =
                 latestCacheBytes() * 17L / 16 // with its index

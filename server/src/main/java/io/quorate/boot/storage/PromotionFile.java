@@ -35,9 +35,7 @@ public final class PromotionFile {
         if (Files.deleteIfExists(dataDir.resolve(FILE))) FileDisk.fsync(dataDir);
     }
 
-    /**
-     * @throws DataDirectoryException if the file is corrupt
-     */
+    /** Throws {@code DataDirectoryException} if the file is corrupt. */
     static PromotionState read(Path dataDir) throws IOException {
         Optional<Matcher> parts =
                 ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir));

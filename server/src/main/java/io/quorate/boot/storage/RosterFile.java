@@ -52,9 +52,7 @@ public record RosterFile(Directory directory, long epoch) {
         FileStateDisk.open(dataDir.resolve(GROUPS));
     }
 
-    /**
-     * @throws DataDirectoryException if the roster is corrupt, or older than the groups on the disk
-     */
+    /** Throws if the roster is corrupt, or older than the groups on the disk. */
     static RosterFile read(Path dataDir) throws IOException {
         RosterFile roster =
                 ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir))

@@ -41,10 +41,7 @@ public record CallMemory(
     /** The limit on open unauthenticated calls is the limit on all open calls divided by this. */
     private static final int UNAUTHENTICATED_CALLS_DIVISOR = 4;
 
-    /**
-     * The request budget for unauthenticated callers is that of authenticated users divided by
-     * this.
-     */
+    /** Unauthenticated callers get the authenticated users' request budget divided by this. */
     private static final int UNAUTHENTICATED_BYTES_DIVISOR = 8;
 
     /** The heap per open call, from which the limit on open calls is derived. */
@@ -102,7 +99,7 @@ public record CallMemory(
         return Math.max(BYTES_MIN, heapBytes / HEAP_DIVISOR);
     }
 
-    /** The share of the memory outside the heap that buffers may take before responses wait. */
+    /** How many bytes of direct memory the buffers may take before responses have to wait. */
     public static long bufferBytesMax(long directBytes) {
         return Math.max(BYTES_MIN, (long) (directBytes * DIRECT_FRACTION));
     }

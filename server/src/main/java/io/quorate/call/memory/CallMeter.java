@@ -20,10 +20,7 @@ import java.util.function.LongConsumer;
  */
 public final class CallMeter extends ServerStreamTracer {
 
-    /**
-     * The approximate memory overhead of an operation that waits in a pipeline (a stream of
-     * requests), beyond its request.
-     */
+    /** The approximate memory of an operation waiting in a pipeline stream, beyond its request. */
     public static final int OPERATION_BYTES = 128;
 
     private static final Context.Key<CallMeter> OF_CALL =
@@ -103,9 +100,7 @@ public final class CallMeter extends ServerStreamTracer {
         onMalformed.accept(why);
     }
 
-    /**
-     * Moves the call to the budgets for unauthenticated callers, or back. Call on the event loop.
-     */
+    /** Moves the call to the unauthenticated callers' budgets, or back. Call on the event loop. */
     public void setUnauthenticated(boolean is) {
         if (is == isUnauthenticated || isClosed) return;
         budget().release(held.get());
@@ -162,10 +157,7 @@ public final class CallMeter extends ServerStreamTracer {
         return wire + parsedBytes + operations * OPERATION_BYTES;
     }
 
-    /**
-     * Whether a request of this call was dropped unparsed. If so, neither that request nor any
-     * later one may be handled.
-     */
+    /** Whether a request was dropped unparsed. If so, the call must not handle it or later ones. */
     boolean hasDropped() {
         return hasDropped;
     }
@@ -199,10 +191,7 @@ public final class CallMeter extends ServerStreamTracer {
         held.addAndGet(more);
     }
 
-    /**
-     * Sets the counter of response bytes that this call's user has not read yet. Call on the event
-     * loop.
-     */
+    /** Sets the counter of the user's unread response bytes. Call on the event loop. */
     public void setUserResponseBytes(LongConsumer counter) {
         userResponseBytes = counter;
     }
@@ -217,10 +206,7 @@ public final class CallMeter extends ServerStreamTracer {
         userResponseBytes.accept(response.getSerializedSize());
     }
 
-    /**
-     * Returns the requests' bytes to the memory budget, once the requests are answered or their
-     * memory is counted elsewhere.
-     */
+    /** Releases the requests' memory budget, once they are answered or counted elsewhere. */
     void release() {
         budget().release(held.getAndSet(0));
     }

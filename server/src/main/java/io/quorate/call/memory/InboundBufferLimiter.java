@@ -24,10 +24,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
      */
     private static final long CHECK_NANOS = 20_000_000;
 
-    /**
-     * If all streams together buffer no more unrequested bytes than this, they are not the cause of
-     * memory pressure.
-     */
+    /** Up to this total of unrequested bytes, streams are not the cause of memory pressure. */
     private static final long HARMLESS_BYTES = 16 << 20;
 
     private final List<ConnectionTracker> ports;

@@ -39,9 +39,7 @@ public final class MemoryLimiter implements ServerInterceptor {
     private final GrpcErrors failures;
     private final Predicate<MethodDescriptor<?, ?>> isReadOnly;
 
-    /**
-     * @param isReadOnly whether a method changes no data
-     */
+    /** {@code isReadOnly} tells whether a method changes no data. */
     public MemoryLimiter(
             CallMemory memory, GrpcErrors failures, Predicate<MethodDescriptor<?, ?>> isReadOnly) {
         this.isReadOnly = isReadOnly;
@@ -156,9 +154,7 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
     }
 
-    /**
-     * Extracts a response's {@code ResponseHeader}. Returns an empty one if the response has none.
-     */
+    /** A response's {@code ResponseHeader}; an empty one if the response has none. */
     private static ResponseHeader receipt(Message response) {
         var field = response.getDescriptorForType().findFieldByName("header");
         return field != null && response.getField(field) instanceof ResponseHeader header

@@ -2,12 +2,7 @@ package io.quorate.call.memory;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Counts the long reads of all groups. Thread-safe.
- *
- * @param views the open views
- * @param sorts the open sorted ranges
- */
+/** Counts the long reads of all groups: open views and open sorted ranges. Thread-safe. */
 public record OpenReads(AtomicInteger views, AtomicInteger sorts) {
 
     public OpenReads() {

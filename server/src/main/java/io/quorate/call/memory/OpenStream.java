@@ -60,9 +60,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
         return http.connection().local().flowController().unconsumedBytes(stream);
     }
 
-    /**
-     * Resets the stream. The service sees it as canceled, and the client gets ENHANCE_YOUR_CALM.
-     */
+    /** Resets the stream. The service sees a cancel, and the client gets ENHANCE_YOUR_CALM. */
     void reset() {
         long code = Http2Error.ENHANCE_YOUR_CALM.code();
         try {

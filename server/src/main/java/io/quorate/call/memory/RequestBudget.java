@@ -24,10 +24,7 @@ public final class RequestBudget {
         this.bytesMax = bytesMax;
     }
 
-    /**
-     * Charges bytes. Returns false if they exceed the budget, but charges them anyway until they
-     * are released.
-     */
+    /** Charges bytes until they are released. Over budget, still charges them but returns false. */
     public boolean acquire(long bytes) {
         return held.addAndGet(bytes) <= bytesMax;
     }

@@ -43,10 +43,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     private final Message prototype;
     private final int unknownFieldsMax;
 
-    /**
-     * Whether the call has only one request. Only then may a tiny request be parsed without
-     * charging it to the memory budget.
-     */
+    /** Whether the call has one request. Only then may a tiny one bypass the memory budget. */
     private final boolean isSingle;
 
     private RequestMarshaller(MethodDescriptor<Q, ?> method) {

@@ -14,9 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the open client streams, so that their buffered requests can be dropped. Requests that the
- * service has not asked for yet stay in gRPC's buffers, and only reading them frees that memory.
- * Runs on the event loop.
+ * Tracks open client streams, so that their buffered requests can be dropped. gRPC holds requests
+ * that the service has not asked for, and only reading them frees them. Runs on the event loop.
  */
 public final class RequestStreams implements ServerInterceptor {
 
@@ -57,8 +56,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * How many bytes of its next request a stream holds, if it was refused for overload; else 0.
-     * gRPC keeps a partial request in memory until the rest arrives.
+     * For a stream that was refused for overload, the bytes that it holds of its next request; else
+     * 0. gRPC keeps a partial request in memory until the rest arrives.
      */
     long refusedBytes(OpenStream stream) {
         StreamListener<?> requests = open.get(stream);

@@ -94,10 +94,7 @@ public final class ResponseBudget {
         return remaining() > 0;
     }
 
-    /**
-     * Whether a response that cannot be delayed may be sent now: it is small, or the budget has
-     * room.
-     */
+    /** Whether a response that cannot wait may be sent: it is small, or the budget has room. */
     public boolean hasCapacityFor(MessageLite response) {
         return response.getSerializedSize() <= SMALL_BYTES_MAX || hasCapacity();
     }

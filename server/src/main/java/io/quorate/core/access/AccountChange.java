@@ -10,16 +10,11 @@ public sealed interface AccountChange {
     /**
      * Enables authentication, and creates the users root and anonymous if they are missing.
      * Anonymous may do everything except administer users and take backups, so existing
-     * applications keep working.
-     *
-     * @param rootPasswordHash if empty, root keeps its password
+     * applications keep working. If the hash is empty, root keeps its password.
      */
     record Enable(String rootPasswordHash) implements AccountChange {}
 
-    /**
-     * Enables authentication, but gives anonymous callers the root role, so that they can finish
-     * setting up users.
-     */
+    /** Enables authentication, but anonymous callers get the root role to finish the user setup. */
     record EnableOpenly() implements AccountChange {}
 
     /** Disables authentication, but keeps the users and roles. */

@@ -27,10 +27,7 @@ public final class AccountEditor {
     /** The role that the anonymous user gets when authentication is enabled. */
     public static final String UNRESTRICTED_ROLE = "unrestricted";
 
-    /**
-     * The size limit of all users and roles, encoded. They are copied to each group in one log
-     * entry.
-     */
+    /** The size limit of all encoded users and roles. One log entry copies them to each group. */
     public static final int BYTES_MAX = 512 << 10;
 
     /** Limits on roles and grants, because authorization checks all of a user's grants. */
@@ -89,9 +86,8 @@ public final class AccountEditor {
     }
 
     /**
-     * Whether a change is exempt from the accounts' size limit: enabling authentication, signing
-     * out, or adding a signing key. These add a bounded number of bytes in total, and must always
-     * be possible.
+     * Whether a change is exempt from the accounts' size limit. Enabling authentication, signing
+     * out and adding a signing key must always be possible, and add a bounded total of bytes.
      */
     private static boolean alwaysFits(AccountChange change) {
         return change.enables()

@@ -9,10 +9,7 @@ import java.util.Optional;
  */
 public record Owner(long user, boolean isRoot) {
 
-    /**
-     * An owner that sees the leases and registered clients of all users. Used internally, and while
-     * authentication is off.
-     */
+    /** Sees all users' leases and clients. Used internally, and while authentication is off. */
     public static final Owner ANYONE = new Owner(0, true);
 
     /**

@@ -50,7 +50,6 @@ public final class Privileges {
         return grants;
     }
 
-    /** Checks whether the user has the permissions that a request requires. */
     public Access authorize(Predicate<Privileges> required) {
         if (required.test(this)) return Access.ALLOWED;
         return user.caller().isAnonymous() ? Access.UNAUTHENTICATED : Access.DENIED;

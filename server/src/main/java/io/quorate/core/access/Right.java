@@ -18,7 +18,6 @@ public enum Right {
         return this == READ || this == WRITE || this == LOCK;
     }
 
-    /** Whether this permission implies another. */
     boolean includes(Right other) {
         return this == other
                 || this == ROOT

@@ -14,9 +14,7 @@ public record Dot(long number) implements Comparable<Dot> {
     /** The most replicas that a ring can have over its lifetime. Each takes a new slot (seat). */
     public static final int SEATS_MAX = 255;
 
-    /**
-     * The limit on a replica's incarnation, a number in its write ids that grows at each restart.
-     */
+    /** The limit on a replica's incarnation: a number in its write ids, raised at each restart. */
     public static final long INCARNATIONS = 1L << 31;
 
     static final long PER_INCARNATION = 1L << 24;

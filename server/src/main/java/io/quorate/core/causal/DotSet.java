@@ -26,10 +26,7 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /**
-         * Whether this range ends with the highest write id that its replica can issue in that
-         * incarnation.
-         */
+        /** Whether this range ends at the last possible write id of its replica's incarnation. */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
@@ -84,9 +81,7 @@ public final class DotSet {
         return new DotSet(Arrays.copyOf(bounds, size));
     }
 
-    /**
-     * All write ids that one replica can ever issue. Its seat is its position in the replica set.
-     */
+    /** All write ids that the replica at this seat (position in the replica set) can ever issue. */
     public static DotSet ofSeat(int seat) {
         return before(seat, Dot.INCARNATIONS);
     }
@@ -215,7 +210,7 @@ public final class DotSet {
 
     /**
      * This set with its gaps filled: for each write id, it adds all earlier ids that the same
-     * replica issued since the same start of its process.
+     * replica issued in the same run of its process.
      */
     public DotSet gapless() {
         return startingAt(0);

@@ -66,10 +66,8 @@ public record Ring(
     public record Seat(NodeId node, Stage stage) {}
 
     /**
-     * The goal of an alteration (a change of the ring's quorums or replicas).
-     *
-     * @param replicas the nodes that should hold the copies. If one is removed from the cluster,
-     *     another member replaces it
+     * The goal of an alteration (a change of the ring's quorums or replicas). If one of these
+     * replicas is removed from the cluster, another member replaces it.
      */
     public record Target(RingSettings settings, List<NodeId> replicas) {
 
@@ -92,10 +90,7 @@ public record Ring(
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
 
-    /**
-     * Whether an operator ever changed N, R, W or placement, which is possible since cluster
-     * version 7.
-     */
+    /** Whether an operator ever changed N, R, W or placement (possible since cluster version 7). */
     public boolean isAltered() {
         return firstCopies.isPresent();
     }
@@ -118,9 +113,7 @@ public record Ring(
         return empty.with(empty.seatsFor(members, zones, Stage.FULL));
     }
 
-    /**
-     * @throws IllegalArgumentException with a message for users, if there are too few members
-     */
+    /** Throws IllegalArgumentException, worded for users, if there are too few members. */
     public static void requireMembers(int copies, Collection<NodeId> members) {
         if (members.size() >= copies) return;
         String why = " copies need as many voting members, and the cluster has ";
@@ -290,10 +283,7 @@ public record Ring(
         return nodes;
     }
 
-    /**
-     * The lifecycle stage of the replica in slot {@code seat}; NEW if the ring has no such slot
-     * yet.
-     */
+    /** The lifecycle stage of the replica in slot {@code seat}; NEW if no such slot exists yet. */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }

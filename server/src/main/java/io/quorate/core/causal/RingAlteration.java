@@ -46,10 +46,7 @@ public final class RingAlteration {
         return next(ring, first, seats, Optional.of(target));
     }
 
-    /**
-     * Whether the new read and write quorums can take effect in a single step, which works even
-     * while a replica is down.
-     */
+    /** Whether the new R and W can take effect in one step, possible even with a replica down. */
     private static boolean needsNoSteps(Ring ring, RingSettings now, RingSettings goal) {
         boolean meetsBothWays =
                 ring.target().isEmpty()

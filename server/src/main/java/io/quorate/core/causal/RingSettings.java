@@ -1,11 +1,8 @@
 package io.quorate.core.causal;
 
 /**
- * The N, R, W and conflict resolution of a quorum keyspace.
- *
- * @param copies the number of replicas, N
- * @param r the default read quorum: how many replicas must respond
- * @param w the default write quorum: how many replicas must fsync
+ * The N, R, W and conflict resolution of a quorum keyspace. {@code copies} is N. By default, {@code
+ * r} replicas must respond to a read, and {@code w} must fsync a write.
  */
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 
@@ -39,9 +36,7 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
         }
     }
 
-    /**
-     * @throws IllegalArgumentException with a message for users, if a number is out of range
-     */
+    /** Throws IllegalArgumentException, worded for users, if a number is out of range. */
     public RingSettings {
         requireUpTo("copies", copies, COPIES_MAX_WHILE_ALTERED);
         requireUpTo("r", r, copies);
@@ -49,9 +44,8 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
     }
 
     /**
-     * Settings that a user asks for.
-     *
-     * @throws IllegalArgumentException with a message for users, if a number is out of range
+     * Settings that a user asks for. Throws an {@link IllegalArgumentException} with a message for
+     * users if a number is out of range.
      */
     public static RingSettings requested(int copies, int r, int w, Conflict conflict) {
         requireUpTo("copies", copies, COPIES_MAX);

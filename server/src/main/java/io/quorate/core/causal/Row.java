@@ -84,9 +84,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return filter(sibling -> !sibling.isDelete()).siblings;
     }
 
-    /**
-     * Whether a stored row has a tombstone: a delete marker, or a causal context without values.
-     */
+    /** Whether a stored row has a tombstone: a delete marker, or a causal context but no values. */
     public boolean hasTombstone() {
         return siblings.isEmpty() ? !context.isEmpty() : values().size() < siblings.size();
     }

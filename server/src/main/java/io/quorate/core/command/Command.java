@@ -45,12 +45,10 @@ public sealed interface Command {
     record Put(int keyspace, Bytes key, Bytes value, long lease, long ttlNanos, Previous previous)
             implements Change {
 
-        /** A put of a key that lives as long as a lease. */
         public Put(int keyspace, Bytes key, Bytes value, long lease, Previous previous) {
             this(keyspace, key, value, lease, 0, previous);
         }
 
-        /** A put without a lease. */
         public Put(int keyspace, Bytes key, Bytes value, Previous previous) {
             this(keyspace, key, value, 0, previous);
         }
@@ -73,12 +71,9 @@ public sealed interface Command {
     record BulkDelete(Keys.Range keys) implements Command {}
 
     /**
-     * Executes one of two lists of operations atomically: all of them or, if the command is
-     * refused, none. Each operation sees the effects of the earlier ones. All changes get the same
-     * revision.
-     *
-     * @param compares the conditions on the earlier state. If all hold, the first list is executed,
-     *     else the second
+     * Executes {@code success} if all compares hold in the earlier state, else {@code failure}. The
+     * list runs atomically: all operations or, if the command is refused, none. Each operation sees
+     * the effects of the earlier ones. All changes get the same revision.
      */
     record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
             implements Change {}
@@ -107,10 +102,7 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * A step of two-phase commit. A leader may propose a step late or twice, and such a step
-     * changes nothing.
-     */
+    /** A step of two-phase commit. A step that a leader proposes late or twice changes nothing. */
     sealed interface TxnStep extends Internal {}
 
     /**
@@ -124,9 +116,8 @@ public sealed interface Command {
             implements TxnStep {}
 
     /**
-     * Records whether a cross-group transaction commits or aborts, in the log of its coordinator
-     * group. Also applies or drops that group's own part of the transaction. Only the first
-     * decision counts.
+     * Records in the coordinator group's log whether a cross-group transaction commits or aborts,
+     * and applies or drops that group's own part. Only the first decision counts.
      */
     record Decide(TxnId id, Decision decision) implements TxnStep {}
 
@@ -135,15 +126,13 @@ public sealed interface Command {
 
     /**
      * Removes a transaction at its coordinator, once it is aborted or all groups have finished it.
-     *
-     * @param response the cached response for retries by an exactly-once client
+     * {@code response} is cached for retries by an exactly-once client.
      */
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
     /**
-     * Makes a participant in two-phase commit forget the transactions that their coordinator has
-     * finished. If one of them still holds locks in this participant, it was aborted, and its locks
-     * are released.
+     * Makes a two-phase commit participant forget the transactions that their coordinator has
+     * finished. One that still holds locks here was aborted, and its locks are released.
      */
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
@@ -172,7 +161,6 @@ public sealed interface Command {
     /**
      * A client's change, which takes effect once, even if the log contains it several times.
      *
-     * @param client the client's id
      * @param sequence the change's own number among the client's, from 1
      * @param lowestUnanswered the client has received the responses to all changes below this
      *     sequence; at most {@code sequence}
@@ -202,10 +190,8 @@ public sealed interface Command {
     record Compact(long revision) implements Command {}
 
     /**
-     * Compacts history older than a given age. Each such command also records the current revision
-     * and time, from which later ones learn the age of revisions.
-     *
-     * @param retentionNanos the minimum time for which history is kept, in log time; at least 1
+     * Compacts history older than {@code retentionNanos} (in log time; at least 1). Also records
+     * the current revision and time, from which later such commands learn the age of revisions.
      */
     record CompactOlder(long retentionNanos) implements Internal {}
 
@@ -240,18 +226,15 @@ public sealed interface Command {
     record DeleteKeyspace(int keyspace) implements Command {}
 
     /**
-     * Advances log time, the group's replicated clock, unless it is already later.
-     *
-     * @param nanos the time since the group began, without the periods that had no leader
+     * Advances log time, the group's replicated clock, unless it is already later. {@code nanos} is
+     * the time since the group began, without the periods that had no leader.
      */
     record Clock(long nanos) implements Internal {}
 
     /**
-     * Advances the time of the log like {@link Clock}, and expires as many due leases as one entry
-     * may. Leases that clients hold end before the private leases of keys with a TTL. Exists since
-     * cluster version 2.
-     *
-     * @param nanos as in {@link Clock}
+     * Advances the time of the log exactly like {@link Clock}, and expires as many due leases as
+     * one entry may. Leases that clients hold end before the private leases of keys with a TTL.
+     * Exists since cluster version 2.
      */
     record ExpireLeases(long nanos) implements Internal {}
 
@@ -272,9 +255,8 @@ public sealed interface Command {
     record KeepState(NodeId member) implements Internal {}
 
     /**
-     * A command with the user who sent it. The user's permissions are checked when the entry is
-     * applied. Like all commands about users, it needs cluster version {@link
-     * ClusterVersion#WITH_USERS} or later.
+     * A command with the user who sent it, whose permissions are checked when the entry is applied.
+     * Like all commands about users, it needs {@link ClusterVersion#WITH_USERS} or later.
      */
     record By(Caller caller, Purpose purpose, Command command) implements Command {}
 
@@ -282,10 +264,7 @@ public sealed interface Command {
     enum Purpose {
         /** The user sent this command; no member built it on the user's behalf. */
         DIRECT,
-        /**
-         * A member built this command on the user's behalf, to add, update or remove the user's
-         * entry in the queue for a lock.
-         */
+        /** A member built this command to add, update or remove the user's lock queue entry. */
         LOCK
     }
 

@@ -91,7 +91,7 @@ public final class CommandCodec {
     /** A flag of a user's command: a member built it to join, update or leave a lock's queue. */
     private static final int FOR_LOCK = 2;
 
-    /** A flag of a user's command: it is a bulk delete. */
+    /** The flag that marks a user's command as a bulk delete. */
     private static final int IN_BULK = 4;
 
     /**
@@ -401,7 +401,6 @@ public final class CommandCodec {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;
     }
 
-    /** Whether an encoded command is a {@link Command.SetSites}. */
     public static boolean setsSites(Bytes command) {
         return command.size() > 1 && command.at(1) == SET_SITES;
     }
@@ -422,10 +421,7 @@ public final class CommandCodec {
         return skipsRevisions(reader.rest());
     }
 
-    /**
-     * Whether an encoded command requires cluster version {@link ClusterVersion#WITH_USERS} or
-     * later.
-     */
+    /** Whether an encoded command requires {@link ClusterVersion#WITH_USERS} or later. */
     public static boolean needsUsers(Bytes command) {
         return command.size() > 1 && command.at(1) >= BY && command.at(1) <= SET_RIGHTS;
     }

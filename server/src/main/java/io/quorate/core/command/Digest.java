@@ -20,7 +20,6 @@ public record Digest(long high, long low) {
     /** The size of an encoded digest. */
     public static final int BYTES = 2 * Long.BYTES;
 
-    /** The digest of an empty state. */
     public static final Digest NOTHING = new Digest(0, 0);
 
     /** Adds two digests as 128-bit numbers. */

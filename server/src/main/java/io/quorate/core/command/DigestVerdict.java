@@ -11,21 +11,15 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * The verdict of a corruption check, which follows from all members' digest reports. All replicas
- * reach the same one.
- */
+/** A corruption check's verdict, from all members' digest reports. All replicas agree on it. */
 public sealed interface DigestVerdict {
 
     /** No two states are known to differ. */
     record Consistent() implements DigestVerdict {}
 
     /**
-     * Some states are wrong or corrupt.
-     *
-     * @param nodes the members with these states
-     * @param majority the members whose states are intact and agree with the majority; empty if no
-     *     majority is known
+     * The states of {@code nodes} are wrong or corrupt. {@code majority} holds the members whose
+     * states are intact and agree with the majority; it is empty if no majority is known.
      */
     record Corrupt(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) implements DigestVerdict {}
 
@@ -36,13 +30,10 @@ public sealed interface DigestVerdict {
     record Diverged() implements DigestVerdict {}
 
     /**
-     * Whether a membership change is safe, given which members are corrupt. A corrupt state is
-     * repaired by copying a majority's, so most of the new voters must be intact. A change that
-     * removes only corrupt voters is allowed too. If the states have diverged, nobody can tell
-     * which are corrupt, and every change is allowed.
-     *
-     * @param now the voters before the change
-     * @param next the voters after the change
+     * Whether changing the voters from {@code now} to {@code next} is safe, given which are
+     * corrupt. A corrupt state is repaired by copying a majority's, so most of the new voters must
+     * be intact. A change that removes only corrupt voters is allowed too. If the states have
+     * diverged, nobody can tell which are corrupt, and every change is allowed.
      */
     default boolean allows(Set<NodeId> now, Set<NodeId> next) {
         return switch (this) {

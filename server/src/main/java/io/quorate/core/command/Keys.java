@@ -26,12 +26,7 @@ public sealed interface Keys {
         }
     }
 
-    /**
-     * The live keys of a half-open range.
-     *
-     * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key after the range; empty for none
-     */
+    /** The live keys of a half-open range. An empty start or end means no bound. */
     record Range(int keyspace, Bytes start, Bytes endOrEmpty) implements Keys {
 
         static Range read(RowReader from) {

@@ -75,7 +75,6 @@ public record Keyspace(
         return to.done();
     }
 
-    /** Decodes the value of a keyspace's row. */
     public static Keyspace decode(int id, Bytes row) {
         RowReader from = new RowReader(row, "a keyspace");
         Stage stage = from.choice(Stage.values(), "code");

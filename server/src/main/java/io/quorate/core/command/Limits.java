@@ -23,10 +23,7 @@ public final class Limits {
     /** The longest put or transaction in its encoded form, in bytes. */
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
 
-    /**
-     * The longest encoded command, in bytes: the largest change, plus a fencing token and the user
-     * and exactly-once headers.
-     */
+    /** In bytes: the largest change, plus a fencing token and the user and exactly-once headers. */
     public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
 
     /** The longest command before cluster version 5, when values were limited to 1 MiB. */
@@ -159,14 +156,10 @@ public final class Limits {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /**
-     * The shortest time to live of a lease, and of a client's registration for exactly-once writes.
-     */
+    /** The shortest TTL of a lease, and of a client's registration for exactly-once writes. */
     public static final long TTL_NANOS_MIN = NANOS_PER_SECOND;
 
-    /**
-     * The longest time to live of a key, and of a client's registration for exactly-once writes.
-     */
+    /** The longest time to live of a key, and of a client's exactly-once registration. */
     public static final long TTL_NANOS_MAX = 30 * 24 * 3_600 * NANOS_PER_SECOND;
 
     /** The longest time to live of a lease, as in etcd: about 285 years. */
@@ -272,10 +265,7 @@ public final class Limits {
         return whyInvalidTtl(put.ttlNanos(), TTL_NANOS_MAX);
     }
 
-    /**
-     * Checks a lease id from a client. Ids from 2^62 up are reserved for the internal leases that
-     * expire keys with a TTL.
-     */
+    /** Checks a client's lease id. Ids from 2^62 up are reserved for the leases behind key TTLs. */
     private static Optional<String> whyInvalidClientLease(long lease) {
         return lease < 0 || lease > LEASE_ID_MAX
                 ? Optional.of("the id of a lease that clients use is less than 2^62")

@@ -20,10 +20,7 @@ public record OpenTxns(long through, SortedSet<Long> open) {
     /** The initial value: no transaction is known to be closed. */
     public static final OpenTxns UNKNOWN = new OpenTxns(0, Collections.emptySortedSet());
 
-    /**
-     * The value that marks all transactions as closed. Used, for example, when their coordinating
-     * group no longer exists.
-     */
+    /** Marks all transactions as closed, for example when their coordinating group is gone. */
     public static final OpenTxns NONE = new OpenTxns(Long.MAX_VALUE, Collections.emptySortedSet());
 
     public boolean isClosed(long number) {

@@ -29,9 +29,7 @@ final class OperationCodec {
     /** A flag of puts: the fields start with a lease id. */
     private static final int LEASE = 2;
 
-    /**
-     * A flag of top-level puts, deletes and transactions: the fields start with a fencing token.
-     */
+    /** A flag of top-level puts, deletes and transactions: a fencing token is the first field. */
     private static final int FENCE = 4;
 
     /**
@@ -43,7 +41,7 @@ final class OperationCodec {
     /** A flag of reads: the fields start with a sort order and a filter. */
     private static final int SELECTED = 4;
 
-    /** What a read returns. The low bits of its flags are an index into this list. */
+    /** What a read can return. The low bits of a read's flags are an index into this list. */
     private static final List<Query.Content> CONTENTS =
             List.of(Query.Content.VALUES, Query.Content.KEYS, Query.Content.COUNT);
 
@@ -94,9 +92,7 @@ final class OperationCodec {
         return ttlPuts(txn) > 0;
     }
 
-    /**
-     * An upper bound on how many puts with a TTL the operation runs, whichever branches it takes.
-     */
+    /** An upper bound on how many puts with a TTL the operation runs, whatever its branches. */
     static int ttlPuts(Operation operation) {
         return switch (operation) {
             case Command.Put put -> put.ttlNanos() == 0 ? 0 : 1;

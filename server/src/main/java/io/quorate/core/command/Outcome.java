@@ -14,17 +14,15 @@ public sealed interface Outcome {
      */
     record Put(long revision, Optional<Version> previous) implements Outcome {
 
-        /** A put without a previous version. */
         public Put(long revision) {
             this(revision, Optional.empty());
         }
     }
 
     /**
-     * A delete took effect.
+     * A delete took effect, and removed {@code count} keys.
      *
      * @param revision the delete's own revision; if it removed no key, the revision before it
-     * @param count the number of removed keys
      * @param previous the removed keys with their versions, ascending, if the command asked for
      *     them
      */
@@ -48,11 +46,8 @@ public sealed interface Outcome {
             implements Outcome {}
 
     /**
-     * A transaction was executed.
-     *
-     * @param revision the transaction's own revision; if it changed nothing, the revision before it
-     * @param branch the list that was executed
-     * @param results one for each operation of that list
+     * A transaction was executed. {@code results} has one outcome for each operation of the branch
+     * that ran. If the transaction changed nothing, {@code revision} is the one before it.
      */
     record Txn(long revision, Branch branch, List<Outcome> results) implements Outcome {}
 

@@ -42,10 +42,8 @@ public sealed interface Rejection {
     record UnknownLease(long lease) implements Rejection {}
 
     /**
-     * The fence is stale: its lock is no longer held by the same key.
-     *
-     * @param expected the create revision of the lock's key according to the fence
-     * @param found the create revision of the current key; 0 if there is no key
+     * The fence is stale: its lock is no longer held by the same key. Both numbers are create
+     * revisions of the lock's key: the fence's, and the current one (0 if there is no key).
      */
     record StaleFence(long expected, long found) implements Rejection {}
 
@@ -57,7 +55,6 @@ public sealed interface Rejection {
 
     record LeaseExists(long lease) implements Rejection {}
 
-    /** There are already {@code max} leases. */
     record TooManyLeases(int max) implements Rejection {}
 
     /** There is no such client: it was never registered, or has expired, or was unregistered. */
@@ -81,7 +78,6 @@ public sealed interface Rejection {
     /** The client has more than the {@code max} unacknowledged writes that can be cached. */
     record TooManyUnacknowledged(int max) implements Rejection {}
 
-    /** There are already {@code max} registered clients. */
     record TooManyClients(int max) implements Rejection {}
 
     /**
@@ -90,7 +86,6 @@ public sealed interface Rejection {
      */
     sealed interface OfUsers extends Rejection {}
 
-    /** The user is not authorized to run the command. */
     record Forbidden(Access why) implements OfUsers {}
 
     /** The change already took effect, but its user is no longer authorized to see the response. */

@@ -26,10 +26,8 @@ public sealed interface Route {
 
         /**
          * The initial members with which a node starts this group; none if the node must wait to be
-         * added.
-         *
-         * @param ofCluster the cluster's initial members as the node knows them; used if this group
-         *     lists no founders of its own
+         * added. If this group lists no founders, uses {@code ofCluster}: the cluster's initial
+         * members as the node knows them.
          */
         public Members firstMembers(NodeId node, Members ofCluster) {
             Members first = founders.isEmpty() ? ofCluster : founders;

@@ -10,11 +10,9 @@ import java.util.function.BooleanSupplier;
  * Selects and orders the keys of a range.
  *
  * @param filter selects keys by their revisions
- * @param order the order of the keys
  * @param limit the greatest number of keys; a sort need not keep more
  * @param retained which parts of a key a sort keeps
- * @param isWanted checked from time to time, so that a long search ends when no caller waits any
- *     more
+ * @param isWanted polled, so that a long search ends when no caller waits any more
  */
 public record Selection(
         Filter filter, Order order, long limit, Retained retained, BooleanSupplier isWanted) {
@@ -30,7 +28,6 @@ public record Selection(
             long minCreateRevision,
             long maxCreateRevision) {
 
-        /** The filter that accepts every key. */
         public static final Filter ALL = new Filter(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
         public boolean holds(Version version) {

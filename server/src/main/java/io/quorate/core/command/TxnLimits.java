@@ -46,8 +46,7 @@ final class TxnLimits {
 
     /**
      * Why a transaction cannot be one group's part of a two-phase commit; empty if it can. Leases
-     * are banned because one may expire after the group has voted yes, and that vote must stay
-     * valid.
+     * are banned: one may expire after the group has voted yes, and that vote must stay valid.
      */
     private static Optional<String> whyNoPart(Command.Txn txn) {
         if (!txn.failure().isEmpty())

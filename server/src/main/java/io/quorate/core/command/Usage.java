@@ -1,6 +1,6 @@
 package io.quorate.core.command;
 
-/** A keyspace's count of live keys and their bytes with values, or a change of these. */
+/** A keyspace's number of live keys and the bytes of those keys and values, or a change in both. */
 public record Usage(long keys, long bytes) {
 
     public static final Usage NONE = new Usage(0, 0);

@@ -5,7 +5,6 @@ import io.quorate.core.Bytes;
 /**
  * One version of a key.
  *
- * @param value what was stored
  * @param modRevision the revision that stored it
  * @param createRevision the revision at which the key was last created
  * @param version how many times the key was written since it was created; the first put makes it 1

@@ -54,7 +54,6 @@ public record Directory(
         return locations.stream().filter(location -> location.group().equals(group)).findAny();
     }
 
-    /** The location of the keyspace with this name. */
     public Optional<KeyspaceLocation> named(String name) {
         return locations.stream()
                 .filter(location -> location.keyspace().name().equals(name))
@@ -129,10 +128,8 @@ public record Directory(
     }
 
     /**
-     * The epoch in which a group was created; epochs count restores and disaster failovers. A
-     * member that joins later must start the group in the same epoch.
-     *
-     * @param epoch the epoch of the state of group 1 from which this directory was read
+     * The epoch (count of restores and disaster failovers) in which a group was created, and in
+     * which later members must start it. {@code epoch} is group 1's, when this directory was read.
      */
     public long firstEpoch(Route.InGroup route, long epoch) {
         return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));

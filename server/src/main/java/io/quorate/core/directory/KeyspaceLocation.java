@@ -62,7 +62,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return List.copyOf(hosts);
     }
 
-    /** Moves a quorum keyspace's replicas off demoted voters; empty if not needed or possible. */
+    /** The replica set that moves a ring off demoted voters; empty if not needed or possible. */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))
                 || ring.target().isPresent()

@@ -18,11 +18,8 @@ public final class LeaderDistribution {
     private LeaderDistribution() {}
 
     /**
-     * The next move; empty if the leaders are spread evenly. Nodes that know the same leaders find
-     * the same move, so only one of them acts.
-     *
-     * @param voters the voters that are up
-     * @param leaders the leader of each group
+     * The next move, given the voters that are up and each group's leader; empty if the leaders are
+     * spread evenly. Nodes that know the same leaders find the same move, so only one of them acts.
      */
     public static Optional<Move> next(SortedSet<NodeId> voters, List<NodeId> leaders) {
         if (voters.isEmpty()) return Optional.empty();

@@ -70,9 +70,8 @@ public final class MembershipSync {
     }
 
     /**
-     * Whether a node should vote in the group. A new node that is still catching up in group 1
-     * should not. If it fails and the operator cancels its addition, the group could be left
-     * without a majority.
+     * Whether a node should vote in the group. A new node still catching up in group 1 should not:
+     * if it fails and the operator cancels its addition, the group could lose its majority.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());

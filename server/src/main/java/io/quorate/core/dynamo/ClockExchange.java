@@ -62,9 +62,7 @@ final class ClockExchange {
         return reportOf(member).map(ClockReport::seen).orElse(DotSet.NONE);
     }
 
-    /**
-     * The writes that a member can send without a full sync, according to its last clock report.
-     */
+    /** The writes that a member can send without a full sync, as of its last clock report. */
     DotSet offeredBy(NodeId member) {
         return reportOf(member).map(its -> its.seen().without(its.unlisted())).orElse(DotSet.NONE);
     }

@@ -172,9 +172,8 @@ final class LocalWriter {
     }
 
     /**
-     * Builds the tombstone for a key's expired values. Under last-writer-wins, its timestamp is
-     * just below that of the newest expired write, so no older value reappears and no newer one is
-     * lost.
+     * Builds the tombstone for a key's expired values. Under last-writer-wins, it is dated just
+     * before the newest expired write, so no older value reappears and no newer one is lost.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));

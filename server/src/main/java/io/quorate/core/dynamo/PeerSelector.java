@@ -54,9 +54,8 @@ final class PeerSelector {
     }
 
     /**
-     * The given nodes without those known to be down, in the order in which to ask them: this
-     * member first, suspected ones last. Each member rotates the list differently, to spread the
-     * load.
+     * The given nodes except those known to be down, in the order to ask them: this member first,
+     * suspected ones last. Each member rotates the list differently, to spread the load.
      */
     List<NodeId> alive(List<NodeId> nodes) {
         List<NodeId> alive = new ArrayList<>(nodes);
@@ -66,7 +65,7 @@ final class PeerSelector {
         return alive;
     }
 
-    /** The cluster members that are no replicas of this keyspace, and only store hints for it. */
+    /** The members that hold no replica of this keyspace, and only store hints for it. */
     List<NodeId> nonHolders(Ring ring) {
         List<NodeId> nonHolders = new ArrayList<>(members);
         nonHolders.removeAll(ring.holders());

@@ -166,9 +166,9 @@ final class ReadRepairer {
 
     /**
      * The writes that the session's later reads must see: those that this read saw. To keep the
-     * session token small, all earlier write ids of the same replicas are added. A read for a
-     * backup omits these if the token stays small enough, because it could otherwise wait for a
-     * write that only a dead replica has.
+     * session token small, all earlier write ids of the same replicas are added. A backup's read
+     * adds them only if the token would grow too large, because an added id could make the backup
+     * wait for a write that only a dead replica has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

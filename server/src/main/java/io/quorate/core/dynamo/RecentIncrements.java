@@ -30,8 +30,8 @@ final class RecentIncrements {
         final long amount;
 
         /**
-         * Whether sums of recent increments must stop at this one. True if this increment did more
-         * than add its amount to the replica's previous subtotal, such as starting a new subtotal.
+         * Whether this increment cannot be replayed by adding its amount to the previous subtotal,
+         * for example because it started a new subtotal. Summing recent increments gives up here.
          */
         boolean isBase;
 
@@ -58,10 +58,8 @@ final class RecentIncrements {
     private long bytes;
 
     /**
-     * Records an increment of a counter.
-     *
-     * @param replaced the write ids of the counter's earlier subtotals, which the subtotal written
-     *     by this increment replaces
+     * Records an increment of a counter. {@code replaced} has the write ids of the counter's
+     * earlier subtotals, which this increment's subtotal replaces.
      */
     void add(Bytes key, Dot dot, long amount, DotSet replaced) {
         boolean isBase = replaced.size() == 0 || !DotSet.of(dot).gapless().covers(replaced);

@@ -77,9 +77,7 @@ final class RepairCoordinator {
             return new RingReply.Compared(replicas, behind, silent);
         }
 
-        /**
-         * Whether this replica and another have equal version vectors but different row digests.
-         */
+        /** Whether this replica and another have equal version vectors but unequal row digests. */
         private boolean differs(NodeId replica) {
             ClockReport own = reports.get(replica);
             return reports.values().stream()

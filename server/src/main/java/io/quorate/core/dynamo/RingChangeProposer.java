@@ -19,10 +19,7 @@ import java.util.TreeMap;
  */
 final class RingChangeProposer {
 
-    /**
-     * How many seconds to wait for a removed replica to hand off its writes, if it does not
-     * respond.
-     */
+    /** How many seconds to wait for an unresponsive removed replica to hand off its writes. */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
@@ -66,9 +63,8 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether a change of replicas or quorums may take its next step. All replicas must have
-     * reported, under the current ring version, that they have every write made under earlier
-     * versions.
+     * Whether a change of replicas or quorums may take its next step: all replicas have reported,
+     * under the current ring version, that they have every write from earlier versions.
      */
     private boolean mayAdvance() {
         ClockExchange exchange = ctx.clockExchange;

@@ -153,10 +153,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         if (!ring.settings().equals(before.settings())) readCoordinator.onSettingsChanged();
     }
 
-    /**
-     * Deletes this member's rows, to free disk space, after a change of replicas has taken it out
-     * of the ring.
-     */
+    /** Deletes this member's rows to free disk space, after it was taken out of the ring. */
     private void dropRowsOfFormerSeat() {
         Ring ring = ctx.ring();
         boolean isDone =

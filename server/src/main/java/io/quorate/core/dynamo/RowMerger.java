@@ -57,9 +57,7 @@ final class RowMerger {
             return totals;
         }
 
-        /**
-         * Whether, during this recount, a write was stored that the version vector does not list.
-         */
+        /** Whether a write missing from the version vector was stored during this recount. */
         boolean hasStrays() {
             return hasStrays;
         }
@@ -118,11 +116,9 @@ final class RowMerger {
     }
 
     /**
-     * Merges another version of a key's row, given with its full causal context, into the local
-     * one.
-     *
-     * @param writes ids of writes in that row to add to the version vector, even if that leaves
-     *     many gaps
+     * Merges another version of a key's row, with its full causal context, into the local one. Adds
+     * {@code writes}, ids of writes in that row, to the version vector even if that leaves many
+     * gaps.
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
         Row before = buffer.row(key);
@@ -133,10 +129,7 @@ final class RowMerger {
         return set(key, before, merged, newDots);
     }
 
-    /**
-     * Returns the given dots (write ids), or none if adding them would leave too many gaps in the
-     * replica's version vector.
-     */
+    /** The given write ids, or none if they would leave too many gaps in the version vector. */
     private DotSet withinGapLimit(DotSet dots) {
         DotSet seen = buffer.clock().seen();
         int runsMax = Math.max(seen.runCount(), ctx.limits.gapsMax());

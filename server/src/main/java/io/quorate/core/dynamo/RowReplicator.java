@@ -23,11 +23,7 @@ final class RowReplicator {
     /** The memory charged for each replication, in addition to its key and row. */
     private static final int OVERHEAD_BYTES = 512;
 
-    /**
-     * How many copies of a row are needed, and how long to wait for them.
-     *
-     * @param copies 0 for the keyspace's current W
-     */
+    /** How many copies of a row are needed (0: the keyspace's current W), and how long to wait. */
     record Goal(int copies, RingRequest.QuorumMode quorumMode, long timeoutNanos) {}
 
     /** The members that have fsynced the row, as replicas or as a hint for a replica. */
@@ -121,9 +117,7 @@ final class RowReplicator {
             if (areEnough()) end();
         }
 
-        /**
-         * Whether the quorum is reached. Former replicas do not count, and no member counts twice.
-         */
+        /** Whether the quorum is reached. Former replicas do not count; no member counts twice. */
         private boolean areEnough() {
             replicas.retainAll(ctx.ring().replicas());
             hints.removeAll(replicas);

@@ -27,9 +27,8 @@ final class RowScrubber {
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * A peer's request for a full sync normally triggers a scrub, but not this soon after the last
-     * one. A peer that timed out during that scrub needs this time to try other replicas and ask
-     * again.
+     * A peer's request for a full sync triggers a scrub, but not this soon after the last one. A
+     * peer that timed out during that scrub needs this time to try other replicas and ask again.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 

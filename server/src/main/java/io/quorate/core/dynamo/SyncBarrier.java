@@ -15,11 +15,9 @@ final class SyncBarrier {
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that still lack some of the awaited writes. Those writes are chosen once, as
-     * soon as every replica is serving and has reported all its writes: they are the union of these
-     * reports.
-     *
-     * @param reports the latest report of every replica
+     * The replicas that still lack some of the awaited writes, given each one's latest report.
+     * Those writes are chosen once, as soon as every replica is serving and has reported all its
+     * writes: they are the union of these reports.
      */
     List<NodeId> behind(Map<NodeId, ClockReport> reports) {
         if (writes.isEmpty() && reports.values().stream().allMatch(ClockReport::isSteady))

@@ -57,10 +57,7 @@ final class Timers {
         return new Timer();
     }
 
-    /**
-     * Queues work to run after the caller has returned, but still within the current state machine
-     * step.
-     */
+    /** Queues work to run after the caller returns, but within the current state machine step. */
     void defer(Runnable work) {
         ready.add(work);
     }

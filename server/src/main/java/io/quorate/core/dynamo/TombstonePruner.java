@@ -16,7 +16,7 @@ final class TombstonePruner {
     private final RingContext ctx;
     private final Timers.Timer sweepTimer;
 
-    /** The write ids whose tombstones the latest sweep was started to remove. */
+    /** The write ids whose tombstones the latest sweep is meant to remove. */
     private DotSet swept = DotSet.NONE;
 
     TombstonePruner(RingContext ctx) {

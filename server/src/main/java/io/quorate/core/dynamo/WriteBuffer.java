@@ -89,10 +89,7 @@ final class WriteBuffer {
         change(next, List.of(), 0);
     }
 
-    /**
-     * Buffers edits, to be persisted atomically with the new metadata. {@code bytes} is their
-     * approximate size.
-     */
+    /** Buffers edits of roughly {@code bytes}, to be persisted atomically with the new metadata. */
     void change(RingMetadata next, List<StoreEdit> edits, long bytes) {
         if (isLastOpen && batches.getLast().bytes + bytes > ctx.limits.pageBytes()) submitBatch();
         if (!isLastOpen) batches.add(new Batch());
@@ -123,10 +120,7 @@ final class WriteBuffer {
         memory.hold(unsyncedBytes);
     }
 
-    /**
-     * Removes all rows. Until the removal is on disk, the replica refuses new writes and peers'
-     * rows.
-     */
+    /** Removes all rows. The replica refuses writes and peers' rows until that is on disk. */
     void clear() {
         change(metadata().withoutRows(), List.of(new StoreEdit.DropAllRows()), 0);
         isClearing = true;

@@ -85,9 +85,8 @@ final class WriteCoordinator {
     }
 
     /**
-     * Deletes a key's expired values with an ordinary write. The key must have at least one.
-     *
-     * @param refused runs at once if this replica cannot accept a write now
+     * Deletes a key's expired values with an ordinary write. The key must have at least one. Runs
+     * {@code refused} at once if this replica cannot accept a write now.
      */
     void expire(Bytes key, Runnable refused) {
         long timeout = RequestDispatcher.TIMEOUT_NANOS_MAX;

@@ -160,10 +160,7 @@ final class WriteForwarder {
         private Optional<RingReply.Refused> refusal = Optional.empty();
         private long probeId;
 
-        /**
-         * @param candidates the replicas to try. The attempt removes each from this list as it
-         *     tries it
-         */
+        /** The attempt removes each replica from {@code candidates} as it tries it. */
         Attempt(Write write, Row observed, List<NodeId> candidates, CallContext callContext) {
             this.candidates = candidates;
             this.write = write;

@@ -14,10 +14,7 @@ import java.util.SortedMap;
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 
-    /**
-     * The value for a journal that records no commit index, and in which no entry was accepted
-     * again in a later round.
-     */
+    /** The value for a journal with no commit index, and no entry re-accepted in a later round. */
     public static final AcceptedRounds NONE = new AcceptedRounds(0, Collections.emptySortedMap());
 
     /** The round in which an entry was last accepted. */

@@ -17,16 +17,12 @@ public sealed interface Effect {
     record SendOnceDurable(long ticket, NodeId to, PeerMessage message) implements Effect {}
 
     /**
-     * Make these records durable, in order, all under one ticket.
-     *
-     * @param ticket grows by one with each persist; {@link Input.Persisted} returns it
+     * Make these records durable, in order, all under one ticket. The ticket grows by one with each
+     * persist, and {@link Input.Persisted} returns it.
      */
     record Persist(long ticket, List<JournalRecord> records) implements Effect {}
 
-    /**
-     * Apply these entries to the state machine. They are committed, durable on this node,
-     * contiguous and ascending.
-     */
+    /** Apply these entries: they are committed, durable on this node, contiguous and ascending. */
     record Apply(List<Entry> entries) implements Effect {}
 
     /**
@@ -46,10 +42,8 @@ public sealed interface Effect {
     record RefuseProposals(List<Long> requests, Refusal refusal) implements Effect {}
 
     /**
-     * The first entry of the requested membership change is committed. This leader or a later one
-     * will complete the change, unless a later request changes its target.
-     *
-     * @param index the index of that entry
+     * The first entry of the requested membership change is committed, at {@code index}. This
+     * leader or a later one will complete the change, unless a later request changes its target.
      */
     record Reconfigured(long request, long index) implements Effect {}
 
@@ -66,11 +60,8 @@ public sealed interface Effect {
     record RefuseRead(long ticket, Refusal refusal) implements Effect {}
 
     /**
-     * Read entries back from the journal; {@link Input.Fetched} brings them.
-     *
-     * @param from the first index wanted
-     * @param to the last index wanted
-     * @param bytesMax stop after this many bytes, but bring at least one entry
+     * Read the entries {@code from} to {@code to}, inclusive, from the journal. {@link
+     * Input.Fetched} brings them. Stop after {@code bytesMax}, but bring at least one entry.
      */
     record FetchEntries(long ticket, long from, long to, int bytesMax) implements Effect {}
 

@@ -8,12 +8,10 @@ import java.util.SortedMap;
 /**
  * A copy of an engine's state at one moment.
  *
- * @param role the node's role
- * @param round its term or ballot round
+ * @param round the node's term or ballot round
  * @param leader the leader that the node knows, which may be the node itself
  * @param commitIndex the highest index that it knows to be committed
- * @param lastIndex the last index of its log, durable or not. Under Paxos the log ends at its first
- *     gap
+ * @param lastIndex the last index of its log, durable or not. A Paxos log ends at its first gap
  * @param lastTerm the highest term in that log (under Paxos, the highest origin round). Logs are
  *     compared by this first, then by length
  * @param matchIndexes on a leader: the highest index known to be durable on each other member

@@ -3,9 +3,8 @@ package io.quorate.core.engine;
 import io.quorate.core.Bytes;
 
 /**
- * One entry of the replicated log.
- *
- * @param payload a command in the state machine's own encoding, or a membership; empty for a no-op
+ * One entry of the replicated log. Its payload is a command in the state machine's own encoding, or
+ * a membership; empty for a no-op.
  */
 public record Entry(LogId id, Kind kind, Bytes payload) {
 

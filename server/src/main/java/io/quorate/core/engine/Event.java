@@ -34,18 +34,14 @@ public sealed interface Event {
     record Removed(NodeId by) implements Event {}
 
     /**
-     * This node's write-ahead log lost records to corruption. It moves to a term in which it cannot
-     * have voted, and takes no part in elections until it is {@link Repaired}.
-     *
-     * @param last the last entry that its log still has
+     * This node's log lost records to corruption, and now ends at {@code last}. The node moves to a
+     * term in which it cannot have voted, and stays out of elections until it is {@link Repaired}.
      */
     record HoleFound(long round, LogId last) implements Event {}
 
     /**
      * The repair of this node's corrupt log is complete: it has recovered every lost record that
-     * the cluster still needs.
-     *
-     * @param last the last entry of the repaired log
+     * the cluster still needs. {@code last} is the repaired log's last entry.
      */
     record Repaired(LogId last) implements Event {}
 

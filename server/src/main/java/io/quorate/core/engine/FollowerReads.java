@@ -50,10 +50,8 @@ public final class FollowerReads {
     }
 
     /**
-     * Begins one request for all queued reads.
-     *
-     * @param deadlineNanos not before that of any earlier request
-     * @return the context, which the engine must send to the leader
+     * Begins one request for all queued reads, and returns its id, which the engine must send to
+     * the leader. The deadline must not be before that of any earlier request.
      */
     public long request(NodeId leader, long deadlineNanos) {
         pending.add(new PendingRequest(leader, ++lastContext, arrived, deadlineNanos));
@@ -61,11 +59,7 @@ public final class FollowerReads {
         return lastContext;
     }
 
-    /**
-     * Handles a leader's response.
-     *
-     * @param index the read index; empty if the leader could not confirm one
-     */
+    /** Handles a leader's response. The read index is empty if the leader could not confirm one. */
     public void receive(NodeId from, long context, OptionalLong index) {
         for (Iterator<PendingRequest> each = pending.iterator(); each.hasNext(); ) {
             PendingRequest request = each.next();

@@ -13,9 +13,7 @@ import java.util.TreeMap;
  */
 public final class Incarnations {
 
-    /**
-     * The most nodes whose ids are remembered: the limit on members, plus as many that may join.
-     */
+    /** The most nodes whose ids are remembered: the member limit, plus as many that may join. */
     static final int NODES_MAX = 2 * Members.MEMBERS_MAX;
 
     private final TreeMap<NodeId, Long> met = new TreeMap<>();

@@ -22,9 +22,8 @@ public sealed interface Input {
     record Propose(List<Proposal> proposals) implements Input {}
 
     /**
-     * Asks for a read index for the linearizable reads of one event loop iteration.
-     *
-     * @param ticket the request id, which the response repeats; never used twice
+     * Asks for a read index for the linearizable reads of one event loop iteration. The response
+     * repeats the ticket, a request id that is never used twice.
      */
     record Read(long ticket) implements Input {}
 
@@ -42,10 +41,8 @@ public sealed interface Input {
     record StateDiscarded() implements Input {}
 
     /**
-     * The response to {@link Effect.FetchEntries}.
-     *
-     * @param entries contiguous from the index asked for; fewer than asked for, or none, if the
-     *     journal does not hold them
+     * The response to {@link Effect.FetchEntries}. The entries are contiguous from the requested
+     * index; fewer than requested, or none, if the journal does not hold them.
      */
     record Fetched(long ticket, List<Entry> entries) implements Input {}
 
@@ -69,9 +66,8 @@ public sealed interface Input {
     record SnapshotInstalled(LogId base, Members members) implements Input {}
 
     /**
-     * A peer has connected and identified itself. At startup, this node also reports itself.
-     *
-     * @param incarnation the id of the node's data directory, never 0
+     * A peer has connected and identified itself. At startup, this node also reports itself. The
+     * incarnation is the id of the node's data directory, never 0.
      */
     record NodeIdentified(NodeId node, long incarnation) implements Input {}
 

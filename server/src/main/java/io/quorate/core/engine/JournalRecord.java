@@ -11,18 +11,12 @@ public sealed interface JournalRecord {
     /** Log entries, each of which replaces any earlier entry at its index. There may be gaps. */
     record Written(List<Entry> entries) implements JournalRecord {}
 
-    /**
-     * Removes every entry from an index on. An engine never removes a committed entry.
-     *
-     * @param from the first index to remove
-     */
+    /** Removes the entries from this index on, inclusive. Never removes a committed entry. */
     record Truncated(long from) implements JournalRecord {}
 
     /**
-     * Restarts the log after a base entry. The state machine durably contains everything up to the
-     * base, and all entries above the base are removed.
-     *
-     * @param base the last entry that the state machine has durably applied
+     * Restarts the log after {@code base}, the last entry that the state machine has durably
+     * applied. All entries above the base are removed.
      */
     record Rebased(LogId base) implements JournalRecord {}
 

@@ -18,10 +18,7 @@ public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetSha
         return new LogMemory(unapplied.newShare(), cached.newShare(), inflight.newShares());
     }
 
-    /**
-     * Releases this engine's shares of the node's memory budgets. Call it after the engine's last
-     * step.
-     */
+    /** Releases this engine's shares of the node's memory budgets. Call it after the last step. */
     public void release() {
         unapplied.hold(0);
         cached.hold(0);

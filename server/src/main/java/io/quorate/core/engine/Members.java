@@ -129,9 +129,7 @@ public record Members(
         return settled(noAddress, learning);
     }
 
-    /**
-     * The initial membership for a new consensus group that has the same nodes as this membership.
-     */
+    /** The initial membership for a new consensus group with the same nodes as this membership. */
     public Members founders() {
         TargetMembership now = target();
         List<Member> first = settled(now.voters(), now.learners()).members;
@@ -231,9 +229,8 @@ public record Members(
     }
 
     /**
-     * The membership with which a change to {@code target} begins. New members start as learners.
-     *
-     * @param target a target that {@link TargetMembership#whyNotFrom} accepts
+     * The membership with which a change begins; new members start as learners. {@link
+     * TargetMembership#whyNotFrom} must accept the target.
      */
     public Members towards(TargetMembership target) {
         var changed = new TreeMap<NodeId, Member>();
@@ -256,9 +253,7 @@ public record Members(
                 epoch);
     }
 
-    /**
-     * This membership in the joint consensus phase, in which old and new voters decide together.
-     */
+    /** This membership in joint consensus, in which old and new voters decide together. */
     public Members joint() {
         return new Members(Phase.JOINT, members, removed, writeQuorum, switchovers, epoch);
     }
@@ -294,7 +289,6 @@ public record Members(
         return known;
     }
 
-    /** The log entry that contains this membership. */
     public Entry entry(long term, long index) {
         return new Entry(new LogId(term, index), Entry.Kind.MEMBERSHIP, MembersCodec.encode(this));
     }

@@ -36,9 +36,8 @@ public sealed interface MembershipChange {
     record WriteQuorum(int voters) implements MembershipChange {}
 
     /**
-     * Makes these members the voters once they have caught up. All others become learners.
-     *
-     * @param number the switchover's sequence number; an outdated one is refused
+     * Makes these members the voters once they have caught up. All others become learners. A
+     * switchover with an outdated sequence number is refused.
      */
     record Switchover(SortedSet<NodeId> voters, long number) implements MembershipChange {}
 

@@ -1,10 +1,8 @@
 package io.quorate.core.engine;
 
 /**
- * Counts a Paxos node's slots above its commit index, where there may be gaps.
- *
- * @param accepted the number of slots in which it holds a value
- * @param missing the number of empty slots below the last accepted one
+ * Counts a Paxos node's slots above its commit index: those in which it has {@code accepted} a
+ * value, and the empty ({@code missing}) ones below the last of these.
  */
 public record OpenSlots(long accepted, long missing) {
 

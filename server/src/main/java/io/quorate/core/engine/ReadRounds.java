@@ -19,12 +19,7 @@ public final class ReadRounds {
     /** A local or remote caller that waits for a read index. */
     public interface Reader {
 
-        /**
-         * Delivers the read index, exactly once.
-         *
-         * @param index the index that must be applied before the read; empty if none can be
-         *     confirmed
-         */
+        /** Delivers, exactly once, the index to apply before the read; empty if unconfirmed. */
         void respond(OptionalLong index);
     }
 
@@ -83,19 +78,14 @@ public final class ReadRounds {
         arrived.add(reader);
     }
 
-    /**
-     * Whether to begin a heartbeat round: reads wait for one, and the limit on rounds in flight is
-     * not reached.
-     */
+    /** Whether to begin a heartbeat round: reads wait, and rounds in flight are below the limit. */
     public boolean canBeginRound() {
         return !arrived.isEmpty() && rounds.size() < roundsMax;
     }
 
     /**
-     * Begins a heartbeat round for the waiting reads, or serves them at once if the leader holds a
-     * lease.
-     *
-     * @param commitIndex must include every entry that earlier leaders may have committed
+     * Begins a heartbeat round for the waiting reads, or serves them at once under a leader lease.
+     * {@code commitIndex} must include every entry that earlier leaders may have committed.
      */
     public void beginRound(long commitIndex) {
         if (arrived.isEmpty()) return;
@@ -119,8 +109,7 @@ public final class ReadRounds {
 
     /**
      * Answers the reads of each heartbeat round that a quorum has confirmed, oldest round first.
-     *
-     * @param isEchoed whether a quorum has responded to the round of this number, or to a later one
+     * {@code isEchoed} tells whether a quorum has responded to a given round or a later one.
      */
     public void confirm(LongPredicate isEchoed) {
         while (!rounds.isEmpty() && isEchoed.test(rounds.getFirst().number())) {

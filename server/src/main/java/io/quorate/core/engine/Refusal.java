@@ -22,14 +22,9 @@ public sealed interface Refusal {
     /** This node is transferring leadership. The next leader will take new requests. */
     record TransferInProgress(NodeId to) implements Refusal {}
 
-    /**
-     * The membership change is invalid.
-     *
-     * @param node the member that causes the problem, if a single one does
-     */
+    /** The membership change is invalid. {@code node} is the member at fault, if just one is. */
     record InvalidChange(Problem problem, Optional<NodeId> node) implements Refusal {
 
-        /** What is wrong with a change. */
         public enum Problem {
             NOT_A_MEMBER,
             ALREADY_A_MEMBER,

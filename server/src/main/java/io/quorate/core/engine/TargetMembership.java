@@ -13,12 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The membership that a change should reach, without the steps that lead to it.
- *
- * @param voters the voters, with their addresses
- * @param learners the learners, with their addresses
- * @param writeQuorum as in {@link Members}
- * @param switchovers as in {@link Members}
+ * The membership that a change should reach, without the steps that lead to it. The maps hold
+ * addresses. {@code writeQuorum} and {@code switchovers} are as in {@link Members}.
  */
 public record TargetMembership(
         SortedMap<NodeId, String> voters,
@@ -84,10 +80,7 @@ public record TargetMembership(
                 : Optional.empty();
     }
 
-    /**
-     * A write quorum must be at least two voters: with a write quorum of one, an election would
-     * need every voter.
-     */
+    /** A write quorum needs at least two voters, or an election would need every voter. */
     private boolean hasValidWriteQuorum() {
         return writeQuorum == Members.MAJORITY
                 || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);

@@ -22,9 +22,7 @@ import java.util.Optional;
  */
 final class Acceptor {
 
-    /**
-     * The accepted values that are not known to be chosen yet. The {@link Learner} removes them.
-     */
+    /** The accepted values not yet known to be chosen. The {@link Learner} removes them. */
     final SlotWindow open = new SlotWindow();
 
     private final StableStorage storage;

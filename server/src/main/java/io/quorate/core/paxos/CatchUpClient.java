@@ -99,10 +99,8 @@ final class CatchUpClient {
     }
 
     /**
-     * Requests the next chunk if one is due.
-     *
-     * @param lastLacking the last slot to request; the node expects to have the later values
-     *     already
+     * Requests the next chunk if one is due, up to slot {@code lastLacking}. The node expects to
+     * have the later values already.
      */
     void turnEnds(LongSupplier lastLacking) {
         long next = learner.learned() + 1;

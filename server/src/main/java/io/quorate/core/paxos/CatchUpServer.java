@@ -14,10 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Serves the catch-up requests of lagging nodes: from memory, else from the journal, else with a
- * snapshot.
- */
+/** Serves lagging nodes' catch-up requests from memory, else the journal, else a snapshot. */
 final class CatchUpServer {
 
     /** The pause before a failed snapshot transfer is retried, since a disk may be full. */

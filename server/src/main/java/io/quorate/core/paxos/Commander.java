@@ -62,10 +62,7 @@ final class Commander {
         return proposed;
     }
 
-    /**
-     * The proposed membership entry that is not chosen yet, if any. No later slot is proposed until
-     * it is chosen.
-     */
+    /** The proposed but unchosen membership entry, if any. Later slots wait until it is chosen. */
     Optional<Configuration> stopSign() {
         return stopSign;
     }
@@ -84,10 +81,8 @@ final class Commander {
     }
 
     /**
-     * Phase 2a: proposes the queued values. The local acceptor accepts them first, and the others
-     * are sent what it holds.
-     *
-     * @param limit the last slot that may be proposed now
+     * Phase 2a: proposes the queued values, in slots up to {@code limit}. The local acceptor
+     * accepts them first, and the others are sent what it holds.
      */
     void propose(long limit) {
         long last = Math.min(limit, stopSign.map(this::lastBefore).orElse(placed));

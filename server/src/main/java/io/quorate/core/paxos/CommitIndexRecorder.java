@@ -40,7 +40,6 @@ final class CommitIndexRecorder {
         return recorded;
     }
 
-    /** The last commit index that is durable. */
     long durable() {
         return durable;
     }

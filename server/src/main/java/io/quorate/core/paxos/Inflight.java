@@ -95,9 +95,8 @@ final class Inflight {
     }
 
     /**
-     * The next values to send to the acceptor, retransmissions first; empty if the in-flight window
-     * is full. Slots that are already chosen are skipped: the acceptor fetches those itself, at its
-     * own pace.
+     * The next values for the acceptor, retransmissions first; empty if the in-flight window is
+     * full. Chosen slots are skipped: the acceptor fetches those itself, at its own pace.
      */
     List<Entry> nextBatch(SlotWindow open, long chosen, long proposed) {
         if (isProbing && !inflight.isEmpty()) return List.of();

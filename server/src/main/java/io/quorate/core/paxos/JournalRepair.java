@@ -26,7 +26,7 @@ final class JournalRepair {
     private Optional<JournalHole> hole;
     private LogId reached;
 
-    /** The ticket of the write that ends the repair; 0 until that write is issued. */
+    /** The sequence number of the journal write that ends the repair; 0 until it is issued. */
     private long ticket;
 
     JournalRepair(

@@ -76,10 +76,7 @@ final class Leadership {
         lastInDoubt = opening;
     }
 
-    /**
-     * Whether this leader accepts new commands. False if its ballot only completes a membership
-     * change.
-     */
+    /** Whether this leader takes commands: not if its ballot only completes a membership change. */
     boolean isOpen() {
         return opening > 0;
     }

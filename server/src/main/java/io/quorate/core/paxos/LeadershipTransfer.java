@@ -91,7 +91,7 @@ final class LeadershipTransfer {
                 .isQuorum(Purpose.ELECT, leadership.peers.selfAnd(Progress::isRecentlyActive));
     }
 
-    /** The voter that is up and healthy, remains a voter, and has learned most. */
+    /** Of the voters that are up, healthy and staying, the one that has learned the most slots. */
     Optional<Progress> bestTransferee(Leadership leadership) {
         Members members = roles.learner().members();
         return leadership.peers.all().stream()

@@ -149,9 +149,8 @@ final class Learner {
 
     /**
      * Marks all slots up to the end of a snapshot as learned. Votes for later slots are kept,
-     * because they may have helped to choose a value.
-     *
-     * @param members empty if the group still has its initial membership
+     * because they may have helped to choose a value. {@code members} is empty if the group still
+     * has its initial membership.
      */
     void learnSnapshot(LogId end, Members members) {
         long base = end.index();

@@ -61,9 +61,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /** How many slots beyond its commit index a node accepts. Bounds the work of phase 1. */
     static final int AHEAD_SLOTS_MAX = 1 << 18;
 
-    /**
-     * @throws IllegalArgumentException if the times cannot work
-     */
+    /** Throws {@code IllegalArgumentException} if the times cannot work. */
     public PaxosConfig {
         if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos)
             throw new IllegalArgumentException("the timeout is at least two heartbeats");

@@ -63,10 +63,7 @@ final class PaxosContext {
         return nowNanos + count * config.timeoutNanos();
     }
 
-    /**
-     * When the first heartbeat after a time is due. All groups of a node send heartbeats at the
-     * same times.
-     */
+    /** When the first heartbeat after a time is due. A node's groups send theirs together. */
     long heartbeatAfter(long nanos) {
         return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }
@@ -88,9 +85,7 @@ final class PaxosContext {
         emit(new Effect.Send(to, message));
     }
 
-    /**
-     * Starts reading values from the journal. Returns the id that the response will carry, never 0.
-     */
+    /** Starts reading values from the journal. Returns the id of the response, never 0. */
     long fetch(long first, long last, int bytesMax) {
         emit(new Effect.FetchEntries(++lastFetch, first, last, bytesMax));
         return lastFetch;

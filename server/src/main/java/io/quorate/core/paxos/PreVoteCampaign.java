@@ -107,11 +107,7 @@ final class PreVoteCampaign {
         return !willing.isEmpty();
     }
 
-    /**
-     * Starts a pre-vote.
-     *
-     * @param round the round that this node expects to use
-     */
+    /** Starts a pre-vote for the round that this node expects to use. */
     void poll(long round) {
         context.note(new Event.CampaignBegan(round, why));
         attempt++;

@@ -77,18 +77,12 @@ final class ProgressTracker {
         return nodes;
     }
 
-    /**
-     * Whether this node plus the peers that meet a condition are enough to block any election,
-     * because every election quorum includes one of them.
-     */
+    /** Whether every election quorum includes this node or a peer that meets the condition. */
     boolean blockElections(Predicate<Progress> holds) {
         return learner.quorums().isQuorum(Purpose.READ, selfAnd(holds));
     }
 
-    /**
-     * For each other member, the slot up to which it has learned the chosen values, capped at this
-     * node's own.
-     */
+    /** The slot up to which each other member has learned chosen values, capped at this node's. */
     SortedMap<NodeId, Long> learned() {
         var slots = new TreeMap<NodeId, Long>();
         for (Progress peer : all()) {

@@ -32,9 +32,7 @@ import java.util.random.RandomGenerator;
  */
 final class Proposer {
 
-    /**
-     * A ballot that this node led until it stepped down, and the node's commit index at that time.
-     */
+    /** A ballot that this node led until it stepped down, and its commit index at that time. */
     private record Suspended(Leadership ballot, long learned) {}
 
     final LeadershipTransfer transfer;

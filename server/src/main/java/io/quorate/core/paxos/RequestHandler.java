@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Passes callers' requests (proposals, reads, membership changes, transfers) to the leadership, or
- * refuses them.
- */
+/** Passes proposals, reads, membership changes and transfers to the leadership, or refuses them. */
 record RequestHandler(PaxosContext context, Proposer proposer, Follower follower) {
 
     void propose(List<Proposal> proposals) {

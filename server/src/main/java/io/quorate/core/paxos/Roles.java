@@ -35,10 +35,7 @@ record Roles(
                 new Incarnations());
     }
 
-    /**
-     * Starts the acceptor and its helpers. Called once, in the engine's first step, when the clock
-     * is available.
-     */
+    /** Starts the acceptor and its helpers in the engine's first step, once the time is known. */
     void start() {
         stickiness.start();
         acceptor.start();

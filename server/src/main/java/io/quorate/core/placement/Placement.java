@@ -23,11 +23,8 @@ import java.util.TreeSet;
 public record Placement(Zones zones, int seed) {
 
     /**
-     * Chooses the nodes for additional replicas; fewer than needed if too few are free.
-     *
-     * @param copies the total number of replicas wanted
-     * @param holders the nodes that keep their replicas
-     * @param free the other nodes that may get one
+     * Chooses {@code free} nodes to add to the {@code holders}, which keep their replicas, for
+     * {@code copies} replicas in total. Returns fewer than needed if too few are free.
      */
     public List<NodeId> add(int copies, Collection<NodeId> holders, Collection<NodeId> free) {
         List<String> used = new ArrayList<>(holders.stream().map(zones::of).toList());

@@ -61,7 +61,6 @@ public record Sites(
         return members;
     }
 
-    /** How many members make a majority of this site. */
     public int majority(String site) {
         return members(site).size() / 2 + 1;
     }

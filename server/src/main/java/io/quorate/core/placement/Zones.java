@@ -12,9 +12,7 @@ import java.util.TreeMap;
 
 /**
  * The failure domains: which nodes may fail together, as those of one rack do. The nodes without a
- * zone share one.
- *
- * @param byNode the zone of each node that has one
+ * zone are not in {@code byNode}, and share one domain.
  */
 public record Zones(SortedMap<NodeId, String> byNode) {
 

@@ -98,8 +98,7 @@ final class CommitTracker {
 
     /**
      * Stops applying until a snapshot replaces the discarded state machine. The log still grows,
-     * and this server still counts in every quorum, because the entries that it acknowledges are on
-     * its disk.
+     * and this server still counts in every quorum, as the entries it acknowledges are on its disk.
      */
     void stateDiscarded() {
         isStateDiscarded = true;
@@ -108,9 +107,7 @@ final class CommitTracker {
         applyingBytes = 0;
     }
 
-    /**
-     * Whether too many bytes of entries were handed to the state machine and are not applied yet.
-     */
+    /** Whether too many bytes of entries given to the state machine are not applied yet. */
     boolean isApplyBehind() {
         return applyingBytes > withinShare(state.config.bounds().applyingBytesMax());
     }
@@ -176,10 +173,7 @@ final class CommitTracker {
         state.memory.unapplied().hold(state.log.unappliedBytes() + fetchedBytes);
     }
 
-    /**
-     * Requests an immediate wake-up if committed entries wait to be applied, and a journal read for
-     * them can start now.
-     */
+    /** Requests an immediate wake-up if unapplied committed entries can be read from disk now. */
     void arm(Alarm alarm) {
         boolean hasMore = applyingIndex < Math.min(state.commitIndex(), state.log.durableIndex());
         if (hasMore && !isStateDiscarded && mayFetch()) alarm.atOnce();
@@ -199,11 +193,7 @@ final class CommitTracker {
                 new Effect.FetchEntries(fetchTicket, applyingIndex + 1, to, fetchedBytes));
     }
 
-    /**
-     * Applies entries that were read back from the journal.
-     *
-     * @return false if they were read for another purpose
-     */
+    /** Applies entries read back from the journal; false if they were read for another purpose. */
     boolean fetched(long ticket, List<Entry> entries) {
         if (ticket != fetchTicket) return false;
         fetchTicket = 0;

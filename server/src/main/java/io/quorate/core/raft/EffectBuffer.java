@@ -51,9 +51,8 @@ final class EffectBuffer {
     }
 
     /**
-     * Emits the records as one journal write, and then the messages that wait for it.
-     *
-     * @return the ticket (sequence number) that covers everything written so far
+     * Emits the records as one journal write, and then the messages that wait for it. Returns the
+     * ticket (sequence number) that covers everything written so far.
      */
     long flush(long nowNanos, List<JournalRecord> records) {
         if (!records.isEmpty()) {

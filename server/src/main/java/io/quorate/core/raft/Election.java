@@ -113,19 +113,13 @@ final class Election {
         why = reason;
     }
 
-    /**
-     * Stops treating the last known leader as alive. Called after this node has stepped down or
-     * entered a new term.
-     */
+    /** Stops treating the last known leader as alive, after a step-down or a new term. */
     void clearLeader() {
         state.blocksElection = false;
         isLeaderLive = false;
     }
 
-    /**
-     * A member says that this node was removed. The node must then not campaign, because that would
-     * disturb the others.
-     */
+    /** A member says that this node was removed. Stops campaigning, which would disturb others. */
     void markRemoved(NodeId by) {
         if (isRemoved) return;
         isRemoved = true;
@@ -171,9 +165,8 @@ final class Election {
     }
 
     /**
-     * Asks whether a campaign would succeed; neither term nor vote changes (thesis 9.6).
-     *
-     * @return whether this node alone is a quorum
+     * Asks whether a campaign would succeed; neither term nor vote changes (thesis 9.6). Returns
+     * whether this node alone is a quorum.
      */
     boolean preVote() {
         waitForVotes(attempts++);
@@ -307,10 +300,7 @@ final class Election {
         return request.isTransfer() || !isSticky();
     }
 
-    /**
-     * Whether a leader lease that this server granted, perhaps before a restart, may still be
-     * valid.
-     */
+    /** Whether a leader lease that this server granted, even before a restart, may still hold. */
     private boolean isBoundByLease() {
         return hasPromised() || state.leasePromise.binds(state.nowNanos());
     }
@@ -328,11 +318,7 @@ final class Election {
         return quietNanos < state.config.electionTimeoutNanos() + slackNanos;
     }
 
-    /**
-     * Counts a pre-vote.
-     *
-     * @return whether a campaign would succeed
-     */
+    /** Counts a pre-vote. Returns whether a campaign would succeed. */
     boolean receive(NodeId from, PreVoteReply reply) {
         boolean isResponse =
                 state.role() == Role.PRE_CANDIDATE && reply.term() == state.currentTerm() + 1;
@@ -341,11 +327,7 @@ final class Election {
         return isElected();
     }
 
-    /**
-     * Counts a vote.
-     *
-     * @return whether this node is elected
-     */
+    /** Counts a vote, and returns whether this node is elected. */
     boolean receive(NodeId from, RequestVoteReply reply) {
         boolean isResponse = state.role() == Role.CANDIDATE && reply.term() == state.currentTerm();
         if (!isResponse || !reply.voteGranted()) return false;
@@ -353,11 +335,7 @@ final class Election {
         return isElected();
     }
 
-    /**
-     * Counts a candidate's vote for itself, once that vote is on disk.
-     *
-     * @return whether this node is elected
-     */
+    /** Counts a candidate's own vote, once it is on disk. Returns whether this node is elected. */
     boolean persisted() {
         if (state.role() != Role.CANDIDATE || !state.isHardStateDurable()) return false;
         votes.add(state.self);

@@ -39,8 +39,7 @@ final class JournalRepair {
 
     /**
      * Ends the repair once the durable log has an entry of a later term than any lost record.
-     *
-     * @return whether the repair has just ended
+     * Returns whether the repair has just ended.
      */
     boolean tryComplete() {
         if (hole.isEmpty() || log.durableLast().term() <= hole.get().round()) return false;

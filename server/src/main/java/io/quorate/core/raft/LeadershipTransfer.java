@@ -54,9 +54,7 @@ final class LeadershipTransfer {
     /** The leadership transfer in progress. Set only while this node is still the leader. */
     private Optional<ActiveTransfer> active = Optional.empty();
 
-    /**
-     * A transfer in its last phase: this node has stepped down, and waits to learn the new leader.
-     */
+    /** A transfer's last phase: this node has stepped down, and waits to learn the new leader. */
     private Optional<AwaitedLeader> awaiting = Optional.empty();
 
     private long timeoutNowTerm;
@@ -67,7 +65,6 @@ final class LeadershipTransfer {
         this.transfereeOrder = new TransfereeOrder(state.self);
     }
 
-    /** Begins a transfer or refuses it. */
     void begin(long request, Optional<NodeId> wanted) {
         Optional<NodeId> to = wanted.or(this::mostUpToDate);
         Optional<Refusal> refusal = whyNot(to);

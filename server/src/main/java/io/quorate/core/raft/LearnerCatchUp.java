@@ -28,10 +28,7 @@ final class LearnerCatchUp {
         rounds.clear();
     }
 
-    /**
-     * Whether this learner has caught up now. Must be called at least once a heartbeat while the
-     * result matters.
-     */
+    /** Whether this learner has caught up. Call at least once a heartbeat while that matters. */
     boolean isCaughtUp(Progress learner) {
         Round round = rounds.get(learner.peer);
         long now = state.nowNanos();

@@ -50,11 +50,7 @@ final class MembershipHistory {
         known.addLast(new Known(entry.index(), members, Quorums.of(members)));
     }
 
-    /**
-     * Forgets the memberships in the log entries from this index on, which were deleted.
-     *
-     * @return whether the current membership has changed
-     */
+    /** Forgets the memberships from this index on. Returns whether the current one changed. */
     boolean truncate(long from) {
         int before = known.size();
         while (known.size() > 1 && known.peekLast().index() >= from) known.removeLast();

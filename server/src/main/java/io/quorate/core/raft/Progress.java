@@ -144,10 +144,7 @@ final class Progress {
         return !inflight.isEmpty() && nowNanos - waitingSinceNanos > nanos;
     }
 
-    /**
-     * Sets the timer for the moment when the entries in flight count as possibly lost, which is
-     * when {@link #hasWaitedLongerThan} becomes true.
-     */
+    /** Sets the loss-check timer to when {@link #hasWaitedLongerThan} becomes true. */
     void armLossCheck(Alarm alarm, long nanos) {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
@@ -159,7 +156,6 @@ final class Progress {
         sentRound = round;
     }
 
-    /** Records that the entries up to this one were sent to the follower. */
     void sentEntries(long nowNanos, LogId last, int bytes) {
         lastSentEntry = last;
         isCheckingLoss = false;
@@ -203,10 +199,7 @@ final class Progress {
         nextIndex = Math.max(nextIndex, index + 1);
     }
 
-    /**
-     * Treats the messages in flight as lost: repeats the current probe or, if it was replicating,
-     * probes from matchIndex + 1.
-     */
+    /** Treats messages in flight as lost: repeats the probe, or else probes from matchIndex + 1. */
     void lost() {
         switch (mode) {
             case PROBE -> probeFrom(nextIndex);
@@ -267,9 +260,7 @@ final class Progress {
         return fetchTicket == ticket;
     }
 
-    /**
-     * The bytes in flight to the follower, plus those being read from the journal to send to it.
-     */
+    /** The bytes in flight to the follower, plus those being read from the journal for it. */
     long inflightBytes() {
         return inflight.bytes() + (fetchTicket == NO_TICKET ? 0 : fetchBytes);
     }

@@ -55,9 +55,8 @@ final class ProposalAppender {
     }
 
     /**
-     * Whether a command fits the limits. If not, it is refused as overload, even if it is simply
-     * too large to send. That case needs no error of its own, because callers enforce far lower
-     * size limits.
+     * Whether a command fits the limits. If not, it is refused as overload, even if it is too large
+     * to send. That case needs no error of its own, because callers enforce far lower size limits.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

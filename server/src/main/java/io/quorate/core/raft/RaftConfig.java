@@ -65,9 +65,7 @@ public record RaftConfig(
             int readsWaitingMax,
             int readRoundsMax) {
 
-        /**
-         * @throws IllegalArgumentException if a bound leaves no room to work
-         */
+        /** Throws {@code IllegalArgumentException} if a bound leaves no room to work. */
         public Bounds {
             require(inflightMessagesMax > 0 && inflightBytesMax > 0, "a window has room");
             require(appendBytesMax > 0 && entryBytesMax > 0, "a message has room");
@@ -92,9 +90,7 @@ public record RaftConfig(
 
     private static final int MIB = 1 << 20;
 
-    /**
-     * @throws IllegalArgumentException if an interval or timeout is out of range
-     */
+    /** Throws {@code IllegalArgumentException} if an interval or timeout is out of range. */
     public RaftConfig {
         require(heartbeatNanos > 0, "the heartbeat interval is positive");
         require(
@@ -136,7 +132,6 @@ public record RaftConfig(
                 readLease);
     }
 
-    /** A copy with lease reads turned on or off. */
     public RaftConfig with(ReadLease lease) {
         return new RaftConfig(
                 electionTimeoutNanos,

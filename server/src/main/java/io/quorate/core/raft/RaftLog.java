@@ -262,7 +262,6 @@ final class RaftLog {
         }
     }
 
-    /** Whether there are changes that were not submitted to the disk yet. */
     boolean hasUnsubmitted() {
         return diskBase.isPresent() || truncateFrom != 0 || unsubmittedFrom <= last.index();
     }
@@ -291,11 +290,7 @@ final class RaftLog {
         }
     }
 
-    /**
-     * The state machine has applied everything up to this index.
-     *
-     * @return the bytes in memory of the newly applied entries
-     */
+    /** Marks entries up to this index as applied. Returns the newly applied bytes in memory. */
     long applied(long index) {
         long bytes = bytes(appliedIndex + 1, index);
         if (!unloaded.isEmpty()) unloaded.beginAfter(idAt(index));

@@ -23,19 +23,10 @@ public sealed interface RaftMessage extends PeerMessage {
         return OVERHEAD_BYTES;
     }
 
-    /**
-     * Asks whether the receiver would vote for the sender.
-     *
-     * @param term the term that the sender would campaign in
-     * @param lastLog the last entry of the sender's log
-     */
+    /** Asks whether the receiver would vote for the sender if it campaigned in {@code term}. */
     record PreVote(long term, LogId lastLog) implements RaftMessage {}
 
-    /**
-     * The response to a {@link PreVote}.
-     *
-     * @param term the term that was asked about if granted, else the sender's own
-     */
+    /** The response to a {@link PreVote}: with the proposed term if granted, else the sender's. */
     record PreVoteReply(long term, boolean voteGranted) implements RaftMessage {}
 
     /**
@@ -132,17 +123,14 @@ public sealed interface RaftMessage extends PeerMessage {
     }
 
     /**
-     * Asks the leader which index must be applied before a read is served.
-     *
-     * @param context a unique request id, which the reply repeats
+     * Asks the leader which index must be applied before a read is served. {@code context} is a
+     * unique request id, which the reply repeats.
      */
     record ReadIndex(long term, long context) implements RaftMessage {}
 
     /**
-     * The response to a {@link ReadIndex}.
-     *
-     * @param confirmed whether the sender has confirmed its leadership since the request arrived
-     * @param index if confirmed: the read may be served once this index is applied
+     * The response to a {@link ReadIndex}. If the sender has {@code confirmed} its leadership since
+     * the request arrived, the read may be served once {@code index} is applied.
      */
     record ReadIndexReply(long term, long context, boolean confirmed, long index)
             implements RaftMessage {}

@@ -65,8 +65,8 @@ final class RaftState {
     private long committedAtNanos;
 
     /**
-     * A follower that does not know this index is committed is told at once, without the usual
-     * short delay, because other members are waiting for it.
+     * A commit index that other members are waiting for. A follower that does not know of this
+     * commit is told at once, without the usual short delay.
      */
     long announcedIndex;
 
@@ -117,10 +117,7 @@ final class RaftState {
         return nowNanos;
     }
 
-    /**
-     * When the first heartbeat after a time is due. All groups of a node send heartbeats at the
-     * same times.
-     */
+    /** When the first heartbeat after a time is due. A node's groups send at the same times. */
     long heartbeatAfter(long nanos) {
         return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }
@@ -228,7 +225,6 @@ final class RaftState {
         isHardStateChanged = true;
     }
 
-    /** Casts this server's vote in the current term. */
     void vote(NodeId candidate) {
         InvariantViolation.require(
                 votedFor.isEmpty() || votedFor.get().equals(candidate),

@@ -24,12 +24,7 @@ final class Reads {
     private final FollowerReads forwarded;
     private long termStartIndex;
 
-    /**
-     * Creates the handler of linearizable reads.
-     *
-     * @param firstContext seeds the ids of ReadIndex requests to the leader; random, and new at
-     *     each start
-     */
+    /** {@code firstContext} seeds the ids of ReadIndex requests; random, and new at each start. */
     Reads(RaftState state, Replication replication, LeaderLease lease, long firstContext) {
         this.state = state;
         this.replication = replication;
@@ -94,10 +89,7 @@ final class Reads {
         return rounds.lastRound();
     }
 
-    /**
-     * Begins a heartbeat round that confirms leadership for the waiting reads, but only once the
-     * first entry of this term is committed.
-     */
+    /** Begins a heartbeat round for waiting reads, once this term's first entry is committed. */
     void beginRound() {
         if (state.commitIndex() >= termStartIndex) rounds.beginRound(state.commitIndex());
         rounds.renewLease();

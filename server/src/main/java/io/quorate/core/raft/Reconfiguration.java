@@ -53,11 +53,7 @@ final class Reconfiguration {
         this.catchUp = new LearnerCatchUp(state);
     }
 
-    /**
-     * A leadership begins.
-     *
-     * @param noOpIndex the index of the term's first entry
-     */
+    /** Begins a leadership, whose term has its first entry at {@code noOpIndex}. */
     void begin(long noOpIndex) {
         termStartIndex = noOpIndex;
         catchUp.begin();

@@ -8,8 +8,7 @@ import java.util.TreeMap;
 
 /**
  * The removed members that still get the log, until they know that their removal is committed and
- * that they must not campaign. They count in no quorum. One that does not respond is dropped after
- * a while.
+ * they must not campaign. They count in no quorum. A silent one is dropped after a while.
  */
 final class RemovedFollowers {
 
@@ -25,7 +24,6 @@ final class RemovedFollowers {
         this.state = state;
     }
 
-    /** Starts tracking a follower that the current membership has removed. */
     void begin(Progress progress) {
         long deadline = state.nowNanos() + TIMEOUTS * state.config.electionTimeoutNanos();
         var follower = new RemovedFollower(progress, state.memberships.index(), deadline);

@@ -40,10 +40,7 @@ final class Replication {
         this.removedFollowers = new RemovedFollowers(state);
     }
 
-    /**
-     * Resets each follower's nextIndex, "initialized to leader last log index + 1", and its
-     * matchIndex to 0 (Figure 2).
-     */
+    /** Resets each follower's nextIndex to last log index + 1, and matchIndex to 0 (Figure 2). */
     void begin() {
         end();
         for (NodeId member : state.members().ids()) follow(member, state.log.lastIndex() + 1);
@@ -126,10 +123,7 @@ final class Replication {
         return quietNanos < state.config.electionTimeoutNanos();
     }
 
-    /**
-     * Handles a follower's AppendEntries response (Raft paper, Figure 2, "If successful" and "If
-     * AppendEntries fails").
-     */
+    /** Handles an AppendEntries response (Figure 2, "If successful", "If AppendEntries fails"). */
     void receive(NodeId from, AppendEntriesReply reply, LeaderLease lease) {
         Optional<Progress> sender = findSender(from);
         if (sender.isEmpty()) return;
@@ -184,8 +178,7 @@ final class Replication {
     void turnEnds(long round, long heldByAll) {
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            // All groups share one budget for bytes in flight, so release a silent follower's
-            // share.
+            // All groups share one budget of bytes in flight: release a silent follower's share.
             inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;

@@ -71,10 +71,7 @@ final class CommandExecutor {
     private Owner owner = Owner.ANYONE;
     private Run run = Run.PLAIN;
 
-    /**
-     * @param views opens a view of the store after the earlier batches
-     * @param entryChanges collects the changes of a command
-     */
+    /** {@code views} opens a view of the store that includes the earlier batches. */
     CommandExecutor(
             Supplier<StoreView> views,
             EntryChanges entryChanges,
@@ -147,10 +144,7 @@ final class CommandExecutor {
         return growth;
     }
 
-    /**
-     * Executes this group's part of a transaction across groups, after its dry run has succeeded,
-     * and adds its changes to the batch.
-     */
+    /** Executes this group's part of a cross-group transaction after a successful dry run. */
     Outcome.Txn commit(TxnPart part, StoreBatch batch) {
         entryChanges.begin();
         budget.beginUnlimited();
@@ -247,10 +241,7 @@ final class CommandExecutor {
         entryChanges.commit(batch);
     }
 
-    /**
-     * The keys attached to a lease, with their rows. The list is incomplete if there are more than
-     * may be read while one log entry is applied.
-     */
+    /** A lease's keys with their rows; incomplete if there are more than one log entry may read. */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
 
     private boolean isLocked(Attached keys) {
@@ -285,9 +276,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Removes keys of a lease. If keys remain, the lease is kept but marked as ended.
-     *
-     * @return the number of removed keys that clients could see
+     * Removes keys of a lease, and returns how many of them clients could see. If keys remain, the
+     * lease is kept but marked as ended.
      */
     private long deleteLeaseKeys(long lease, Attached keys) {
         long count = 0;

@@ -10,9 +10,8 @@ import io.quorate.core.state.row.VersionRow;
 import java.util.Optional;
 
 /**
- * Limits the work and memory of one log entry, identically on all replicas. The event loop does
- * nothing else while it applies an entry, and keeps in memory everything that the entry deletes and
- * reads.
+ * Limits the work and memory of one log entry, identically on all replicas. While applying an
+ * entry, the event loop does nothing else, and holds all that the entry deletes and reads.
  */
 final class EntryBudget {
 

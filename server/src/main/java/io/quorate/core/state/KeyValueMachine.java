@@ -107,9 +107,7 @@ public final class KeyValueMachine {
     private RangeCounts counts;
     private BulkDeletion.Tables ofDeletions;
 
-    /**
-     * The bulk delete in progress, if any. It is the next entry to apply, and takes several steps.
-     */
+    /** The bulk delete in progress, if any: the next entry to apply, which takes several steps. */
     private Optional<BulkDeletion> deletion = Optional.empty();
 
     /** All tables, in the order of writing. The digest is last, since it covers the others. */
@@ -197,10 +195,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Turns the state into that of a new cluster with the next epoch. See {@link RestoreEpoch}.
-     *
-     * @param clusterId the new cluster's id
-     * @return false if the store cannot accept the write now; the epoch has then not begun
+     * Turns the state into that of the new cluster with this id, in the next {@link RestoreEpoch}.
+     * Returns false if the store cannot accept the write now; the epoch has then not begun.
      */
     public boolean beginEpoch(long clusterId) {
         boolean isBegun = new RestoreEpoch(store, clusterId).begin();
@@ -293,12 +289,10 @@ public final class KeyValueMachine {
         return accounts.committed();
     }
 
-    /** The number of leases and registered clients. */
     public int leasesAndClients() {
         return leases.committedCount() + clients.committedCount();
     }
 
-    /** The number of leases and registered clients that a user owns. */
     public int leasesAndClientsOf(long user) {
         return leases.countOf(user) + clients.countOf(user);
     }
@@ -313,24 +307,21 @@ public final class KeyValueMachine {
         return txns;
     }
 
-    /**
-     * The keyspace directory after the last applied entry. Only group 1 stores it, so it is empty
-     * in other groups.
-     */
+    /** The keyspace directory after the last applied entry; empty except in group 1. */
     public Directory directory() {
         return directory.committed();
     }
 
     /**
-     * The time of the log at which the next lease or client expires, or rows of a deleted keyspace
-     * are due to be removed; empty if nothing is due.
+     * When the next lease or client expires, by the replicated clock; 0 if a deleted keyspace still
+     * has rows to remove; empty if nothing is due.
      */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
         return DeadlineQueue.earlier(clients.nextDeadline(), leases.nextDeadline());
     }
 
-    /** The revision after the last applied entry. */
+    /** The revision, as of the last applied entry. */
     public long revision() {
         return pending.committedRevision();
     }
@@ -594,11 +585,7 @@ public final class KeyValueMachine {
         return history.marks(revision());
     }
 
-    /**
-     * Purges history rows that no request can reach any more.
-     *
-     * @return false if the store cannot accept the write now; nothing has then changed
-     */
+    /** Purges unreachable history rows. False, with no change, if the store cannot write now. */
     public boolean purge(PurgeRows rows) {
         rows.remove(batch);
         return store.writeAndClear(batch);

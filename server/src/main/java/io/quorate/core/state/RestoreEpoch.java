@@ -36,7 +36,6 @@ import java.util.Optional;
  */
 final class RestoreEpoch {
 
-    /** The most rows to delete in one write batch. */
     private static final int ROWS_PER_BATCH = 10_000;
 
     /**
@@ -67,10 +66,7 @@ final class RestoreEpoch {
         return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
     }
 
-    /**
-     * Removes the history rows written by a {@link BulkDeletion} that was still running when the
-     * backup was taken.
-     */
+    /** Removes the history rows of a {@link BulkDeletion} that the backup caught unfinished. */
     private boolean removeUnfinishedHistory() {
         long revision = RowLayout.Applied.of(store).revision() + 1;
         ChangeId first = ChangeId.first(revision);

@@ -38,8 +38,7 @@ record TwoPhaseCommit(
 
     /**
      * Begins a cross-group transaction on its coordinator, which votes on its own operations first.
-     * If it votes no, no other group learns of the transaction. The caller has checked permissions
-     * and locks.
+     * If it votes no, no other group learns of it. The caller has checked permissions and locks.
      */
     Outcome begin(
             Command.MultiTxn txn,
@@ -72,10 +71,7 @@ record TwoPhaseCommit(
         return NOTHING;
     }
 
-    /**
-     * Votes on this group's part of a transaction. If a lock blocks the part, no vote is recorded,
-     * and the leader retries.
-     */
+    /** Votes on this group's part. If a lock blocks it, no vote is cast and the leader retries. */
     private Outcome prepare(Command.Prepare prepare) {
         if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
         if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;

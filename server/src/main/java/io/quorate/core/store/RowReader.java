@@ -55,7 +55,6 @@ public final class RowReader {
         }
     }
 
-    /** The next byte, 0 to 255. */
     public int unsignedByte() {
         requireBytes(1);
         return row.at(at++) & 0xFF;
@@ -75,7 +74,7 @@ public final class RowReader {
         throw malformed("has a number over 63 bits");
     }
 
-    /** The next number, which fits an int. */
+    /** Reads the next varint, which must fit an int. */
     public int intVarint() {
         long number = varint();
         if (number > Integer.MAX_VALUE) throw malformed("has a number over 31 bits: " + number);
@@ -112,11 +111,7 @@ public final class RowReader {
         return choice(constants, "constant");
     }
 
-    /**
-     * Reads an enum constant like {@link #choice(Object[])}.
-     *
-     * @param noun what the error message calls the value if it matches no constant
-     */
+    /** Like {@link #choice(Object[])}; the error message calls an unknown value {@code noun}. */
     public <T> T choice(T[] constants, String noun) {
         int position = unsignedByte();
         if (position < constants.length) return constants[position];

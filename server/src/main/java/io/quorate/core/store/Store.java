@@ -22,7 +22,6 @@ public interface Store extends AutoCloseable {
     /** Deletes are refused below this many {@link #freeBytes}, as compaction needs the space. */
     long DELETES_FREE_BYTES_MIN = 32 << 20;
 
-    /** The current value of a row. */
     Optional<Bytes> get(ColumnFamily family, Bytes key);
 
     /** The current value of a row of {@link ColumnFamily#META}. */
@@ -42,10 +41,8 @@ public interface Store extends AutoCloseable {
     StoreBatch batch();
 
     /**
-     * Writes a whole batch without waiting.
-     *
-     * @return false if the store would have to wait for flushes and compactions, or for disk space;
-     *     it has then changed nothing, and the caller may try the same batch again later
+     * Writes a whole batch without waiting. Returns false, with nothing changed, if it would have
+     * to wait for flushes, compactions or disk space; the caller may retry the batch later.
      */
     boolean write(StoreBatch batch);
 
@@ -73,10 +70,9 @@ public interface Store extends AutoCloseable {
     StoreView view();
 
     /**
-     * Makes everything written so far durable, in all families at once. Waits for the disk.
-     *
-     * @return false if the disk has no space for it; what was durable stays durable, and a later
-     *     flush may succeed
+     * Makes all writes so far durable, in all families at once, and waits for the disk. Returns
+     * false if the disk has no space; what was durable stays durable, and a later flush may
+     * succeed.
      */
     boolean flush();
 
@@ -86,10 +82,7 @@ public interface Store extends AutoCloseable {
     /** About how many bytes the rows take on the disk. */
     long bytes();
 
-    /**
-     * Frees everything, without a flush. Open views become invalid, and their users get an {@link
-     * IllegalStateException}.
-     */
+    /** Frees everything, without a flush. Open views then throw {@link IllegalStateException}. */
     @Override
     void close();
 }

@@ -26,10 +26,7 @@ public interface StoreBatch {
     /** Removes a row if it is there. */
     void delete(ColumnFamily family, Bytes key);
 
-    /**
-     * Removes the rows of a family between two keys, of which the second is exclusive. This costs
-     * as much as the removal of a single row.
-     */
+    /** Removes a family's rows in the range [from, to), at the cost of removing a single row. */
     void deleteRange(ColumnFamily family, Bytes from, Bytes to);
 
     void clear();

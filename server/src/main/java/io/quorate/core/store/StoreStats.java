@@ -43,11 +43,10 @@ public record StoreStats(
     }
 
     /**
-     * A column family.
+     * The statistics of a column family.
      *
      * @param name in lower case
      * @param keys about how many rows it has
-     * @param fileBytes the size of its files
      * @param newFiles the files that are not merged yet
      * @param memtableBytes the size of data that is not in files yet
      * @param compactionPendingBytes about how many bytes have to be rewritten

@@ -13,10 +13,7 @@ public interface StoreView extends AutoCloseable {
     /** The row's value when the view was created. */
     Optional<Bytes> get(ColumnFamily family, Bytes key);
 
-    /**
-     * The rows of a family between two keys, of which the second is exclusive. The cursor begins at
-     * the first row. Close it before the view.
-     */
+    /** A cursor at the first row of a range; {@code to} is exclusive. Close it before the view. */
     StoreCursor cursor(ColumnFamily family, Bytes from, Bytes to);
 
     @Override

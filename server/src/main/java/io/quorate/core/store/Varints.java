@@ -3,7 +3,7 @@ package io.quorate.core.store;
 /** Whole numbers in as few bytes as they need: seven bits in each byte, least significant first. */
 public final class Varints {
 
-    /** The longest form of a long, in bytes. */
+    /** The most bytes that a long takes as a varint. */
     public static final int BYTES_MAX = 10;
 
     private Varints() {}

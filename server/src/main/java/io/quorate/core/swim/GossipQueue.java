@@ -6,10 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * The gossip queue: the updates that this member still piggybacks on its messages, at most one for
- * each member (SWIM, 4.1).
- */
+/** The updates that this member still piggybacks on messages: at most one per member (SWIM 4.1). */
 final class GossipQueue {
 
     /** Each update is gossiped this factor times log2(n) times, for n members. */

@@ -13,8 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * The other members, in the random order in which this one probes them (SWIM, 4.3). The paper
- * shuffles after each round. Keeping the order halves the longest time between two probes of one
- * member.
+ * reshuffles each round; keeping the order halves the longest gap between a member's probes.
  */
 final class ProbeOrder {
 

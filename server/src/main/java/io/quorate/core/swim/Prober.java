@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Probes one member in each period (SWIM, 3.1). Without an ack by half the period, it retries over
- * the peer connection, and indirectly through other members. Without one by the end, it suspects
- * the member.
+ * Probes one member per period (SWIM, 3.1). With no ack by half the period, it retries over the
+ * peer connection and through other members. With none by the end, it suspects the member.
  */
 final class Prober {
 
@@ -25,10 +24,8 @@ final class Prober {
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
-     * A probe without an ack so far.
-     *
-     * @param update the target's state when the probe began. A missed probe accuses only that
-     *     incarnation
+     * A probe without an ack so far. {@code update} is the target's state when the probe began. A
+     * missed probe accuses only that incarnation.
      */
     private record PendingProbe(Probe probe, MemberState target, MemberUpdate update) {}
 

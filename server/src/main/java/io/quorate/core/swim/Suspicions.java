@@ -64,7 +64,6 @@ final class Suspicions {
         return !byMember.isEmpty();
     }
 
-    /** Forgets a peer that is no longer a member. */
     void remove(MemberState peer) {
         byMember.remove(peer.id);
         gossip.drop(peer.id);

@@ -29,9 +29,8 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
     private long refutations;
 
     /**
-     * Creates a member that knows no others yet.
-     *
-     * @param periodNanos from one probe to the next; at least four round trips
+     * Creates a member that knows no others yet. It probes every {@code periodNanos}, which must be
+     * at least four round trips.
      */
     public Swim(NodeId self, long periodNanos, RandomGenerator random) {
         var gossip = new GossipQueue();

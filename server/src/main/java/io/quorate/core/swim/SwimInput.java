@@ -16,9 +16,8 @@ public sealed interface SwimInput {
     record Received(SwimMessage message, SwimTransport transport) implements SwimInput {}
 
     /**
-     * The time given by {@link Swim#wakeNanos} has come. An early tick does no harm.
-     *
-     * @param activePeers the nodes that sent non-SWIM messages in the last half period
+     * The time given by {@link Swim#wakeNanos} has come. An early tick does no harm. {@code
+     * activePeers} are the nodes that sent non-SWIM messages in the last half period.
      */
     record Tick(List<NodeId> activePeers) implements SwimInput {}
 }

@@ -5,16 +5,13 @@ import io.quorate.core.NodeId;
 import java.util.List;
 
 /**
- * One step of a probe, and the updates that are piggybacked on it (SWIM, 4.1).
- *
- * @param to the intended receiver, named because another member may have taken over its address
+ * One step of a probe, and the updates that are piggybacked on it (SWIM, 4.1). It names its
+ * receiver, because another member may have taken over the receiver's address.
  */
 public record SwimMessage(
         NodeId from, NodeId to, Kind kind, Probe probe, List<MemberUpdate> updates) {
 
-    /**
-     * The most bytes of gossip in a message, so that it fits a datagram even with long node ids.
-     */
+    /** The most bytes of gossip per message, so that it fits a datagram even with long node ids. */
     static final int UPDATES_BYTES_MAX = 900;
 
     /** The message types. Their ordinals are part of the wire format. */

@@ -27,7 +27,6 @@ public record SwimStatus(
         return liveness.getOrDefault(member, MemberLiveness.UNKNOWN);
     }
 
-    /** The members with this liveness. */
     public SortedSet<NodeId> all(MemberLiveness verdict) {
         var all = new TreeSet<>(liveness.keySet());
         all.removeIf(member -> on(member) != verdict);

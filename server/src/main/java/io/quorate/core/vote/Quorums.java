@@ -13,10 +13,7 @@ import java.util.SortedSet;
  */
 public final class Quorums {
 
-    /**
-     * What a quorum is needed for. Sizes can differ: a smaller commit quorum needs a larger
-     * election one.
-     */
+    /** A quorum's use. The smaller the commit quorum, the larger the election quorum must be. */
     public enum Purpose {
         ELECT,
         COMMIT,

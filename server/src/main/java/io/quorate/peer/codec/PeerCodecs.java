@@ -26,10 +26,7 @@ public final class PeerCodecs {
                                             Payloads.fromWire(wire.getReadBarrier().getFrom()),
                                             Payloads.fromWire(wire.getReadBarrier().getTo()))));
 
-    /**
-     * The codec for messages that may be relayed to another site: those that a leader sends to
-     * learners.
-     */
+    /** The codec for what may be relayed to another site: a leader's messages to learners. */
     private static final PeerCodec RELAYED =
             new PeerCodec(
                     RaftCodec.KIND,

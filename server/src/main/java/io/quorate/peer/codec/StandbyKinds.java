@@ -31,9 +31,7 @@ final class StandbyKinds {
 
     private StandbyKinds() {}
 
-    /**
-     * @param inner the codec of the messages that may be relayed
-     */
+    /** {@code inner} is the codec of the messages that may be relayed. */
     static MessageKind<Relayed> relayed(PeerCodec inner) {
         return new MessageKind<>(
                 Relayed.class,

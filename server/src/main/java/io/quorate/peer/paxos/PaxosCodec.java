@@ -40,10 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/**
- * Encodes and decodes the messages of Paxos. It rejects malformed messages; the engine validates
- * the numbers in them.
- */
+/** Encodes and decodes Paxos messages. Rejects malformed ones; the engine checks their numbers. */
 public final class PaxosCodec {
 
     /** The longest list in a message: more than any node sends, yet small enough for memory. */

@@ -26,9 +26,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Encodes and decodes Raft's messages. It rejects those that are invalid on their own: numbers
- * beyond the signed range, unknown kinds, and entry terms that decrease or exceed the message's
- * term. The engine checks the rest.
+ * Encodes and decodes Raft's messages. It rejects numbers beyond the signed range, unknown kinds,
+ * and entry terms that decrease or exceed the message's term. The engine checks the rest.
  */
 public final class RaftCodec {
 
@@ -214,9 +213,7 @@ public final class RaftCodec {
                 nonNegative("promise_nanos", body.getPromiseNanos()));
     }
 
-    /**
-     * Decodes the id of a candidate's last log entry. Its term must be below the candidate's term.
-     */
+    /** Decodes the id of a candidate's last log entry, whose term must be below the candidate's. */
     private static LogId lastLog(long term, long lastLogTerm, long lastLogIndex)
             throws MalformedMessage {
         LogId last = logId("last_log", lastLogTerm, lastLogIndex);

@@ -13,8 +13,6 @@ public interface ChangeCallback {
     /**
      * The change succeeded: a leadership transfer is complete, or a membership change is committed
      * and will be completed by this leader or a later one.
-     *
-     * @param leader the current leader
      */
     void done(ReplicaPosition position, Optional<NodeId> leader);
 

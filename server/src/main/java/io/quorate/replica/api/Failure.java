@@ -6,19 +6,13 @@ import io.quorate.core.session.Floor;
 
 import java.util.Optional;
 
-/**
- * Why a request failed. Every failure except {@link OutcomeUnknown} means that the request was not
- * done.
- */
+/** Why a request failed. Except with {@link OutcomeUnknown}, the request was not done. */
 public sealed interface Failure {
 
     /** This node is not the leader. The leader is given if this node knows it. */
     record NotLeader(Optional<NodeId> leader) implements Failure {}
 
-    /**
-     * The node is overloaded: a bounded queue is full. {@code AdmissionControl} refuses most such
-     * requests.
-     */
+    /** A bounded queue is full. {@code AdmissionControl} refuses most such requests. */
     record Overloaded(String queue) implements Failure {
 
         /** New cross-group transactions are refused while a backup takes its snapshots. */
@@ -37,18 +31,10 @@ public sealed interface Failure {
     /** The read would have to wait for this node's disk, which hangs. */
     record DiskStalled() implements Failure {}
 
-    /**
-     * The read asked for a revision that no write has made yet.
-     *
-     * @param newest the newest revision at that time
-     */
+    /** The read asked for a revision that no write has made yet, beyond {@code newest}. */
     record FutureRevision(long revision, long newest) implements Failure {}
 
-    /**
-     * The read asked for a revision that was compacted.
-     *
-     * @param compacted the first revision that can be read
-     */
+    /** The read's revision was compacted. {@code compacted} is the first that can still be read. */
     record Compacted(long revision, long compacted) implements Failure {}
 
     /** The command exceeds the size limits of the group's current cluster version. */
@@ -83,7 +69,6 @@ public sealed interface Failure {
      */
     record Fenced(String why) implements Failure {}
 
-    /** The node is stopping. */
     record ShuttingDown() implements Failure {}
 
     /** The write reached the log, so it may have taken effect or may still do so. */
@@ -106,13 +91,12 @@ public sealed interface Failure {
     /** The session's minimum revision is higher than any that existed when the read arrived. */
     record FutureFloor(Floor floor, Floor here) implements SessionFailure {}
 
-    /** A failure that only a change of the membership or of the leader can have. */
+    /** A failure specific to membership changes and leadership transfers. */
     sealed interface ChangeFailure extends Failure {}
 
     /** An earlier change of the membership or of the leader is still under way. */
     record ChangeInProgress() implements ChangeFailure {}
 
-    /** The requested membership change is invalid. */
     record InvalidChange(Refusal.InvalidChange refusal) implements ChangeFailure {}
 
     /** The change would leave too few live voters for a quorum. */
@@ -127,7 +111,6 @@ public sealed interface Failure {
     /** The member that was to lead is unhealthy, so the current leader continues to lead. */
     record UnhealthyTransferee(NodeId member, ReplicaHealth health) implements ChangeFailure {}
 
-    /** Translates an engine's refusal into a failure for clients. */
     static Failure of(Refusal refusal) {
         return switch (refusal) {
             case Refusal.NotLeader notLeader -> new NotLeader(notLeader.leader());

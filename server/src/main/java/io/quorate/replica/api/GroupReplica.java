@@ -11,10 +11,8 @@ import java.util.Queue;
 public interface GroupReplica {
 
     /**
-     * Runs one turn: handles all waiting inputs as a batch.
-     *
-     * @param now the loop's monotonic clock, in nanoseconds
-     * @param inputs the waiting inputs; empty afterwards
+     * Runs one turn: drains all waiting inputs and handles them as a batch. {@code now} is the
+     * loop's monotonic clock, in nanoseconds.
      */
     void turn(long now, Queue<ReplicaInput> inputs);
 
@@ -25,7 +23,6 @@ public interface GroupReplica {
      */
     long wakeNanos();
 
-    /** Whether this node leads the group. */
     default boolean leads() {
         return false;
     }
@@ -68,9 +65,7 @@ public interface GroupReplica {
     /** Refuses a request because the node's limit of requests in flight is reached. */
     void refuse(ReplicaInput.Request request);
 
-    /**
-     * Tells the replica that the process was paused for long. The event loop then runs it at once.
-     */
+    /** Tells the replica that the process had a long pause. The event loop then runs it at once. */
     default void wasPaused() {}
 
     /** The last term or round in which the replica campaigned after a timeout; 0 if none. */
@@ -78,9 +73,6 @@ public interface GroupReplica {
         return 0;
     }
 
-    /**
-     * Lengthens the replica's election timeout by {@code slackNanos}. The event loop runs the
-     * replica right after this call.
-     */
+    /** Adds {@code slackNanos} to the election timeout. The loop runs the replica right after. */
     default void setTimeoutSlack(long now, long slackNanos) {}
 }

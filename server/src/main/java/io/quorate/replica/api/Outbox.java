@@ -11,10 +11,7 @@ public interface Outbox {
     /** Queues a message, which is sent by the next {@link #flush} at the latest. */
     void send(GroupId group, NodeId to, PeerMessage message);
 
-    /**
-     * Sets the members with which this node exchanges messages from now on. The replica calls this
-     * before anything else in its first turn.
-     */
+    /** Sets the members that this node talks to. A replica's first turn begins with this call. */
     default void connect(Members members) {}
 
     /** Sends the messages taken so far, in one batch for each peer. */

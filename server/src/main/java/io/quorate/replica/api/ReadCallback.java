@@ -16,17 +16,12 @@ public interface ReadCallback {
     /** The replica could not serve the read at the required consistency. */
     void failed(Failure failure);
 
-    /**
-     * The keys of a linearizable read. The read waits while a cross-group transaction holds a write
-     * lock on any of them.
-     */
+    /** The keys of a linearizable read, which waits for cross-group write locks on any of them. */
     default Optional<KeySpan> keys() {
         return Optional.empty();
     }
 
-    /**
-     * Builds a callback from two functions. Its read does not wait for keys locked by transactions.
-     */
+    /** Builds a callback from two functions. Its read does not wait for transactions' locks. */
     static ReadCallback of(
             BiConsumer<KeyValueMachine, ReplicaPosition> onServe, Consumer<Failure> onFailure) {
         return of(Optional.empty(), onServe, onFailure);

@@ -5,10 +5,7 @@ import io.quorate.core.engine.PeerMessage;
 /** The health of one member's replica of a group: its worst problem, if it has any. */
 public enum ReplicaHealth {
     FIT("is fit"),
-    /**
-     * The replicas' states have diverged. That is a problem of the whole group and not of this
-     * member alone, so this member may still lead.
-     */
+    /** The replicas have diverged. This affects the whole group, so this member may still lead. */
     DIVIDED("has found that the members' data differs"),
     BEHIND("is catching up"),
     STORE_STALLED("has a store that takes no writes"),

@@ -25,9 +25,8 @@ import java.util.SortedSet;
 import java.util.function.BiConsumer;
 
 /**
- * An input that reaches a replica between two turns: a client request, a peer's message, a tick or
- * the result of disk work. Every replica handles it, unless it is marked {@link ForGroup} or {@link
- * ForRing}.
+ * An input that reaches a replica between turns: a client request, a peer's message, a tick or a
+ * disk result. Every replica handles it, unless it is a {@link ForGroup} or {@link ForRing}.
  */
 public sealed interface ReplicaInput {
 
@@ -119,10 +118,8 @@ public sealed interface ReplicaInput {
     record Stop() implements ReplicaInput {}
 
     /**
-     * A command to be replicated.
-     *
-     * @param command in the state machine's encoding. The caller must validate it first, because
-     *     nothing checks it after this point
+     * A command to be replicated, in the state machine's encoding. The caller must validate it
+     * first, because nothing checks it after this point.
      */
     record Write(Bytes command, WriteCallback callback) implements Request, ForGroup {
 
@@ -156,20 +153,12 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /**
-     * A step of two-phase commit. Unlike a client's write it is never refused on overload, because
-     * locks are held until it is done.
-     */
+    /** A two-phase commit step. Never refused on overload, as locks are held until it is done. */
     record TxnStep(Write write) implements ForGroup {}
 
-    /** A request to add, remove or promote members of the group. */
     record Change(MembershipChange change, ChangeCallback callback) implements Request, ForGroup {}
 
-    /**
-     * A change of the leader.
-     *
-     * @param to the voter that will lead; if empty, the voter with the longest log
-     */
+    /** Transfers leadership to {@code to} or, if that is empty, the voter with the longest log. */
     record Transfer(Optional<NodeId> to, ChangeCallback callback) implements Request, ForGroup {}
 
     /** A read of the state machine, served on the loop once the state is fresh enough for it. */
@@ -192,10 +181,8 @@ public sealed interface ReplicaInput {
     record ReadAtRevision(long revision, ReadCallback callback) implements ReadRequest {}
 
     /**
-     * A read of this node's current state, as soon as the node has applied a revision.
-     *
-     * @param revision at least 1. The read fails with {@link Failure.FutureRevision} if no write
-     *     has made the revision yet
+     * A read of this node's current state, once it has applied a revision (at least 1). Fails with
+     * {@link Failure.FutureRevision} if no write has made that revision yet.
      */
     record ReadAtLeast(long revision, ReadCallback callback) implements ReadRequest {}
 
@@ -212,11 +199,8 @@ public sealed interface ReplicaInput {
             implements ReadRequest {}
 
     /**
-     * A read of this node's current state, as soon as the node knows that the state is fresh
-     * enough.
-     *
-     * @param stalenessNanosMax the state must include every write that was acknowledged at least
-     *     this long before the read arrived
+     * A read of this node's current state, as soon as the node knows that the state includes every
+     * write acknowledged at least {@code stalenessNanosMax} before the read arrived.
      */
     record ReadBounded(long stalenessNanosMax, ReadCallback callback) implements ReadRequest {}
 
@@ -231,7 +215,6 @@ public sealed interface ReplicaInput {
     /** A snapshot operation on disk has finished. */
     record FromSnapshotStore(SnapshotResult callback) implements ForGroup {}
 
-    /** A scrub of the store made progress. */
     record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ForGroup {}
 
     /**

@@ -4,10 +4,7 @@ import io.quorate.core.engine.Event;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.snapshot.SnapshotEvent;
 
-/**
- * Receives a replica's events for logs and metrics. The replica calls it on its loop, so every
- * method must return quickly.
- */
+/** Receives a replica's events for logs and metrics. Called on the loop, so it must be quick. */
 public interface ReplicaObserver {
 
     /** The consensus engine reported an event, such as an election. */
@@ -16,9 +13,7 @@ public interface ReplicaObserver {
     /** A snapshot was taken, sent, received or installed, or one of these steps failed. */
     default void snapshot(SnapshotEvent event) {}
 
-    /**
-     * Reports an event from a corruption check: a comparison of digests, or a scrub of the store.
-     */
+    /** Reports an event of a corruption check: a digest comparison, or a scrub of the store. */
     default void digest(DigestEvent event) {}
 
     /** A batch of log entries was applied to the state machine. */

@@ -6,8 +6,6 @@ import io.quorate.replica.history.HistoryStatus;
 /**
  * A replica's status after a turn.
  *
- * @param engine what its engine knows
- * @param appliedIndex the last entry that its state machine has applied
  * @param revision the revision of its state machine
  * @param requestsInFlight client requests that wait for a response
  * @param history the progress of purging old history

@@ -2,10 +2,7 @@ package io.quorate.replica.api;
 
 import io.quorate.core.command.Outcome;
 
-/**
- * The callback for a write. The replica calls either {@link #done} or {@link #failed}, once, on its
- * loop.
- */
+/** The replica calls either {@link #done} or {@link #failed} for a write, once, on its loop. */
 public interface WriteCallback {
 
     /**
@@ -46,16 +43,12 @@ public interface WriteCallback {
     }
 
     /**
-     * The leader that appended the write has stepped down. The write may still commit, or be
-     * overwritten. Until that is decided, the caller must not propose any write that must follow
-     * it.
+     * The leader that appended the write has stepped down. The write may still commit or be
+     * overwritten; until then, the caller must not propose any write that must follow it.
      */
     default void leadershipEnded() {}
 
-    /**
-     * An ordering key. Writes with equal keys enter the log in order: if one waits for a lock, the
-     * later ones wait too.
-     */
+    /** Writes with equal ordering keys enter the log in order, even if one waits for a lock. */
     default Object order() {
         return this;
     }

@@ -38,7 +38,6 @@ import java.util.function.Consumer;
  */
 public final class CorruptionChecker implements Timed {
 
-    /** The callbacks and queries that the checker needs from its replica. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */

@@ -12,9 +12,8 @@ public sealed interface DigestEvent {
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
     /**
-     * This node's state is corrupt and quarantined: the node no longer serves it.
-     *
-     * @param majority the members that can supply a correct state; empty if unknown
+     * This node's state is corrupt and quarantined: the node no longer serves it. The members in
+     * {@code majority} can supply a correct state; it is empty if they are unknown.
      */
     record Quarantined(SortedSet<NodeId> majority) implements DigestEvent {}
 
@@ -25,18 +24,14 @@ public sealed interface DigestEvent {
     record Cleared() implements DigestEvent {}
 
     /**
-     * A scrub, which reads the whole store to find corruption, has ended.
-     *
-     * @param bytes the bytes that it read
-     * @param nanos how long it took
-     * @param result whether the rows were intact or corrupt, or the scrub was aborted
+     * A scrub, which reads the whole store to find corruption, has ended. It read {@code bytes} in
+     * {@code nanos}.
      */
     record Scrubbed(long bytes, long nanos, Result result) implements DigestEvent {}
 
     enum Result {
         /** All rows are as they were written. */
         INTACT,
-        /** Some rows are corrupt. */
         CORRUPT,
         /** A snapshot replaced the state before the scrub (scan for corrupt rows) ended. */
         ABORTED

@@ -21,7 +21,6 @@ public record DigestLimits(long periodNanos, long scrubBytesPerSecond, long scru
         return new DigestLimits(2 * SECOND, scrubBytesPerSecond, 600 * SECOND);
     }
 
-    /** Creates a rate limiter for scrubs. */
     public ByteRateLimiter newScrubRate() {
         return new ByteRateLimiter(scrubBytesPerSecond, Scrubber.STEP_BYTES);
     }

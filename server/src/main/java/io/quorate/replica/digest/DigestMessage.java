@@ -4,9 +4,8 @@ import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.engine.PeerMessage;
 
 /**
- * A member's report of its state digest to the leader.
- *
- * @param index the log index at which the digest was computed; 0 in a {@link #comparisonRequest}
+ * A member's report to the leader of its state digest at a log index. The index is 0 in a {@link
+ * #comparisonRequest}.
  */
 public record DigestMessage(long index, Result claim) implements PeerMessage {
 

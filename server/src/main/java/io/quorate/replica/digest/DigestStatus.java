@@ -4,10 +4,7 @@ import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
 
 /**
- * What a replica knows about its own state and the other members' states.
- *
- * @param reports the members' latest reports in the log
- * @param verdict the verdict on those reports
- * @param isHealthy whether this replica serves its state
+ * What a replica knows about all members' states: their latest reports in the log, the verdict on
+ * those reports, and whether this replica serves its state ({@code isHealthy}).
  */
 public record DigestStatus(DigestReports reports, DigestVerdict verdict, boolean isHealthy) {}

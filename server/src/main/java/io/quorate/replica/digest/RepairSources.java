@@ -34,10 +34,7 @@ final class RepairSources {
         return majority.contains(member) || substitutes.contains(member);
     }
 
-    /**
-     * The member to request a snapshot from next. The members whose digests form the majority take
-     * turns.
-     */
+    /** The next member to ask for a snapshot. Those with the majority's digest take turns. */
     NodeId next(SortedSet<NodeId> majority) {
         NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
         lastRequested = Optional.of(next);

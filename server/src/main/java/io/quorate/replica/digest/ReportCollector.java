@@ -26,10 +26,7 @@ final class ReportCollector {
         claims.put(node, claim);
     }
 
-    /**
-     * The digest reports to append to the log, one per member. A member that sent none is marked
-     * missing.
-     */
+    /** The digest reports to log, one per member. A member that sent none is marked missing. */
     DigestReports of(Members members) {
         List<DigestReport> all = new ArrayList<>();
         for (Member member : members.members()) {

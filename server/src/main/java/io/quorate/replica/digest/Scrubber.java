@@ -50,10 +50,7 @@ public final class Scrubber implements Timed {
     private boolean isPaused;
     private long endedNanos;
 
-    /**
-     * @param scans limits the node's concurrent scrubs
-     * @param ended receives the result of each scrub
-     */
+    /** {@code scans} limits the node's concurrent scrubs. {@code ended} gets each result. */
     Scrubber(
             KeyValueMachine state,
             ScrubReads port,

@@ -45,10 +45,7 @@ public final class RedoFragments {
         open.add(content(fragment));
     }
 
-    /**
-     * Reassembles a redo record from the buffered fragments and this last one. Returns an unsplit
-     * record as it is.
-     */
+    /** Joins the buffered fragments and this last one. Returns an unsplit redo record as it is. */
     public Bytes completedBy(Bytes payload) {
         if (payload.at(0) != LAST) return payload;
         var redo = new RowWriter(open.stream().mapToInt(Bytes::size).sum() + payload.size());

@@ -57,9 +57,7 @@ public final class RedoRecord {
 
     private RedoRecord() {}
 
-    /**
-     * @param journalledVersion the version of the last ring configuration written to the journal
-     */
+    /** {@code journalledVersion} is the version of the last ring configuration in the journal. */
     static Bytes encode(RingEffect.Persist persist, long journalledVersion) {
         var redo = new RedoRecord();
         persist.edits().forEach(redo::add);
@@ -159,8 +157,7 @@ public final class RedoRecord {
 
     /**
      * Visits the rows that a redo record changes, by store key; a deleted row is passed as empty.
-     *
-     * @param cleared runs where the record deletes all rows
+     * Runs {@code cleared} where the record deletes all rows.
      */
     static void forEachRow(Bytes redo, BiConsumer<Bytes, Optional<Bytes>> each, Runnable cleared) {
         var from = new RowReader(redo, "an entry of a ring");
@@ -174,10 +171,7 @@ public final class RedoRecord {
         }
     }
 
-    /**
-     * Adds the replica's metadata and the ring configuration directly to a store batch, without a
-     * journal entry.
-     */
+    /** Adds the replica's metadata and ring configuration to a batch, bypassing the journal. */
     static void set(StoreBatch batch, RingMetadata metadata) {
         var encoded = new RowWriter(USUAL_BYTES);
         RingMetadataCodec.write(encoded, metadata);

@@ -26,7 +26,7 @@ import java.util.List;
  */
 final class RingLog {
 
-    /** The most bytes that one turn applies, and that one journal fetch reads. */
+    /** The byte limit for one call of {@code apply}, and for one journal fetch. */
     private static final int TURN_BYTES_MAX = 2 << 20;
 
     private static final long STALL_NANOS = 10_000_000;

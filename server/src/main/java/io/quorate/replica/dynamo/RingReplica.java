@@ -93,10 +93,7 @@ public final class RingReplica implements GroupReplica {
         if (log.hasHole()) earlyInputs.add(new RingInput.JournalHole());
     }
 
-    /**
-     * The newest ring configuration that this node knows. It may be newer than the one in the
-     * node's directory of keyspaces.
-     */
+    /** The newest known ring configuration. It may be ahead of the node's keyspace directory. */
     public Ring ring() {
         return machine.map(RingMachine::ring).orElse(firstRing);
     }
@@ -237,8 +234,8 @@ public final class RingReplica implements GroupReplica {
     }
 
     /**
-     * The number of open client calls. One is added while a graceful shutdown is in progress, so
-     * that the node also waits for writes that peers may still forward.
+     * The number of open client calls, plus 1 during a graceful shutdown, so that the node also
+     * waits for writes that peers may still forward.
      */
     @Override
     public int requestsInFlight() {

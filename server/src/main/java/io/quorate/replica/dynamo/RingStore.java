@@ -79,9 +79,8 @@ public final class RingStore implements RowStore {
     }
 
     /**
-     * Initializes a store from a backup as the first state of a restored ring.
-     *
-     * @return false if the store refuses the write for now
+     * Initializes a store from a backup as the first state of a restored ring. Returns false if the
+     * store refuses the write for now.
      */
     public static boolean restore(Store store, Ring restored, NodeId self) {
         RingMetadata saved =

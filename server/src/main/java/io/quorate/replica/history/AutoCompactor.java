@@ -15,13 +15,11 @@ import java.util.OptionalLong;
 public final class AutoCompactor {
 
     /**
-     * How many times per retention period the current revision is recorded with its time.
-     * Compaction by age cuts only at these marks, so history may be kept one interval longer than
-     * requested.
+     * How many times per retention period the current revision is marked with its time. Compaction
+     * by age cuts only at these marks, so history may be kept one interval too long.
      */
     private static final int MARKS = 32;
 
-    /** The least time between two compaction commands. */
     private static final long INTERVAL_NANOS_MIN = 1_000_000_000L;
 
     private final KeyValueMachine state;
@@ -34,9 +32,8 @@ public final class AutoCompactor {
     }
 
     /**
-     * The compaction command to propose, if one is due.
-     *
-     * @param logNanos the replicated clock's value, if this node leads and knows it
+     * The compaction command to propose, if one is due. {@code logNanos} is the replicated clock's
+     * value, if this node leads and knows it.
      */
     public Optional<Command> due(long nowNanos, OptionalLong logNanos) {
         if (logNanos.isEmpty()) return Optional.empty();

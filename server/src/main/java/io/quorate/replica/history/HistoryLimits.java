@@ -3,7 +3,6 @@ package io.quorate.replica.history;
 /**
  * How much history to keep, and how fast to purge the rest.
  *
- * @param retention how much history to keep
  * @param pageRows the changes per batch, which bounds the batch's time on the event loop
  * @param pageNanos the least time between two batches
  * @param rangeRows the changes per range delete, whose disk space is freed together. After a crash,
@@ -12,10 +11,7 @@ package io.quorate.replica.history;
 public record HistoryLimits(
         HistoryRetention retention, int pageRows, long pageNanos, int rangeRows) {
 
-    /**
-     * Limits under which about 50,000 old changes are purged per second, in batches that take under
-     * a millisecond.
-     */
+    /** Limits that purge about 50,000 old changes per second, in batches of under a millisecond. */
     public static HistoryLimits of(HistoryRetention retention) {
         return new HistoryLimits(retention, 256, 5_000_000, 1 << 14);
     }

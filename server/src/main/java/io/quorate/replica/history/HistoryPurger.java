@@ -31,9 +31,7 @@ public final class HistoryPurger implements Timed {
     private long notBeforeNanos = Long.MIN_VALUE;
     private long rows;
 
-    /**
-     * @param reads reads a page off the loop; its result comes back to {@link #onPageRead}
-     */
+    /** {@code reads} reads a page off the loop; its result comes back to {@link #onPageRead}. */
     public HistoryPurger(
             KeyValueMachine state, Consumer<PurgePageRequest> reads, HistoryLimits limits) {
         this.state = state;

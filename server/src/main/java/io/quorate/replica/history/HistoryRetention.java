@@ -6,17 +6,9 @@ public sealed interface HistoryRetention {
     /** Keep everything until an operator or a client asks for a compaction. */
     record Forever() implements HistoryRetention {}
 
-    /**
-     * Keep this many revisions before the newest one.
-     *
-     * @param revisions at least 1
-     */
+    /** Keep this many revisions (at least 1) before the newest one. */
     record ByRevisions(long revisions) implements HistoryRetention {}
 
-    /**
-     * Keep history that is younger than this.
-     *
-     * @param nanos by the group's replicated clock, which stops while there is no leader
-     */
+    /** Keep history younger than this, by the replicated clock, which stops without a leader. */
     record ByAge(long nanos) implements HistoryRetention {}
 }

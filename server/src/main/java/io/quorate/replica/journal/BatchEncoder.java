@@ -23,9 +23,7 @@ final class BatchEncoder {
     private ByteBuffer buffer;
     private long highestRound;
 
-    /**
-     * @param bytesMax the largest size of a batch, header included
-     */
+    /** {@code bytesMax} is the largest size of a batch, header included. */
     BatchEncoder(int bytesMax) {
         this.bytesMax = bytesMax;
         this.buffer = JournalFormat.allocate(Math.min(bytesMax, FIRST_BYTES));
@@ -41,7 +39,6 @@ final class BatchEncoder {
         return buffer.position() == JournalFormat.BATCH_HEADER_BYTES;
     }
 
-    /** Whether a record of this size still fits into the batch. */
     boolean fits(int recordBytes) {
         return recordBytes <= bytesMax - TAIL_BYTES - buffer.position();
     }
@@ -145,17 +142,14 @@ final class BatchEncoder {
     }
 
     /**
-     * A completed batch: the header, then the records.
-     *
-     * @param crc its checksum, which the next batch repeats to form a chain
-     * @param round the highest term or ballot round promised in this batch or before
+     * A completed batch: the header, then the records. The next batch repeats {@code crc}, to form
+     * a chain. {@code round} is the highest term or ballot round promised in this batch or before.
      */
     record Sealed(ByteBuffer bytes, int crc, long round) {}
 
     /**
-     * Completes the batch, so that its bytes can be written.
-     *
-     * @param roundBefore the highest term or ballot round promised in earlier batches
+     * Completes the batch, so that its bytes can be written. {@code roundBefore} is the highest
+     * term or ballot round promised in earlier batches.
      */
     Sealed seal(long sequence, long identity, int previousCrc, long roundBefore) {
         int end = buffer.position();

@@ -69,7 +69,7 @@ final class BatchReader {
         return true;
     }
 
-    /** Moves the window to a part of the segment, which must lie within it. */
+    /** Moves the window to cover these bytes, which must lie within the segment. */
     void moveWindow(int offset, int bytes) throws IOException {
         if (offset >= windowAt && offset + bytes <= windowAt + window.limit()) return;
         int wanted = Math.min(Math.max(bytes, WINDOW_BYTES), segment.bytes - offset);

@@ -12,11 +12,7 @@ import java.util.List;
  */
 public interface Disk {
 
-    /**
-     * A name in the directory.
-     *
-     * @param isFile whether it is a plain file, and not a directory, a link or something else
-     */
+    /** A directory entry. {@code isFile} is true only for a plain file, not a directory or link. */
     record Name(String name, boolean isFile) {}
 
     /** The content of the directory, sorted by name. */

@@ -11,11 +11,7 @@ public interface DiskFile extends AutoCloseable {
     /** Writes all that remains in the buffer. Not durable before {@link #sync}. */
     void write(long offset, ByteBuffer from) throws IOException;
 
-    /**
-     * Reads until the buffer is full or the file ends.
-     *
-     * @return how many bytes were read; less than asked for only at the end of the file
-     */
+    /** Reads until the buffer is full or the file ends, and returns the number of bytes read. */
     int read(long offset, ByteBuffer into) throws IOException;
 
     /**

@@ -22,9 +22,8 @@ final class EntryReader {
     }
 
     /**
-     * Reads a group's entries up to the first gap; none if the first entry is missing.
-     *
-     * @param bytesMax the size limit, by {@link Entry#bytes}; a single entry may be larger
+     * Reads a group's entries up to the first gap; none if the first entry is missing. {@code
+     * bytesMax} limits their {@link Entry#bytes}, but a single entry may be larger.
      */
     List<Entry> read(GroupId group, GroupIndex log, long from, long to, long bytesMax)
             throws IOException, JournalCorruptException {

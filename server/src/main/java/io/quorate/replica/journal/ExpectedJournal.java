@@ -10,7 +10,6 @@ public sealed interface ExpectedJournal {
     /** The journal may not exist yet; then the node begins one. */
     record MayBeMissing() implements ExpectedJournal {}
 
-    /** A journal must exist. */
     record MustExist() implements ExpectedJournal {}
 
     /** The journal with this identity must exist. */

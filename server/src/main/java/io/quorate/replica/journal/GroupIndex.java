@@ -57,9 +57,7 @@ final class GroupIndex {
     /** The highest index ever written. An entry above it cannot overwrite another. */
     private long highest;
 
-    /**
-     * @param hole the lost part of the journal that may have held records of this group
-     */
+    /** {@code hole} is the lost part of the journal that may have held records of this group. */
     GroupIndex(Optional<JournalHole> hole) {
         this.hole = hole;
     }

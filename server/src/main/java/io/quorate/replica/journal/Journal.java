@@ -107,11 +107,7 @@ public final class Journal implements AutoCloseable {
         groups.registerGroups(roster);
     }
 
-    /**
-     * Fails if the journal has lost records. For a node that no other member could repair.
-     *
-     * @throws JournalCorruptException if the journal has a hole
-     */
+    /** Fails if the journal has lost records. For a node that no other member could repair. */
     public void requireNoHole() throws JournalCorruptException {
         if (!groups.isComplete()) throw JournalCorruptException.beyondRepair(holes);
     }
@@ -286,10 +282,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Releases a group's entries up to an index. Old segments without needed entries are deleted.
-     *
-     * @param index at most the last that the state machine has durably applied; a lower one than
-     *     before has no effect
+     * Releases a group's entries up to an index, which the state machine must have durably applied.
+     * Deletes old segments without needed entries. An index lower than before has no effect.
      */
     public void release(GroupId group, long index) throws IOException {
         requireNotFailed();
@@ -354,10 +348,7 @@ public final class Journal implements AutoCloseable {
         return groups.peek(group).firstIndex();
     }
 
-    /**
-     * The index of a group's last stored entry. If no entry is stored, the index up to which the
-     * log was compacted.
-     */
+    /** The index of a group's last stored entry, or if none is stored, its last compacted index. */
     public long lastIndex(GroupId group) {
         return groups.peek(group).lastIndex();
     }

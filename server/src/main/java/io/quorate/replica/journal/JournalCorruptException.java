@@ -19,11 +19,7 @@ public final class JournalCorruptException extends Exception {
         super(message);
     }
 
-    /**
-     * Says what is wrong where, and what an operator can do.
-     *
-     * @param offset where in the file, in bytes
-     */
+    /** Says what is wrong at a byte offset in a file, and what an operator can do. */
     static JournalCorruptException at(String file, long offset, String what) {
         return new JournalCorruptException(
                 "journal file " + file + ", offset " + offset + ": " + what + ". " + WHAT_TO_DO);

@@ -60,9 +60,8 @@ final class JournalFormat {
     static final int BATCH_CRC = 28;
 
     /**
-     * The offset in a batch header of the highest term or ballot round that any group has promised
-     * so far. If earlier batches are lost, that value still bounds the rounds in which the node may
-     * have voted.
+     * The offset in a batch header of the highest term or ballot round that any group has promised.
+     * If earlier batches are lost, that still bounds the rounds in which the node may have voted.
      */
     static final int BATCH_ROUND = 32;
 
@@ -116,10 +115,7 @@ final class JournalFormat {
     /** A record of the oldest segment still needed. Body: its number (8). The group is 0. */
     static final byte OLDEST_SEGMENT = 5;
 
-    /**
-     * A record that makes a group's log start anew after a given entry. Body: that entry's index (8
-     * bytes) and term (8 bytes).
-     */
+    /** A record that restarts a group's log after an entry. Body: its index (8) and term (8). */
     static final byte REBASE = 6;
 
     /**
@@ -131,7 +127,7 @@ final class JournalFormat {
      */
     static final byte RESUMED = 7;
 
-    /** A record that a group has recovered from the loss of journal batches. No body. */
+    /** A record saying that a group has recovered from the loss of journal batches. No body. */
     static final byte REPAIRED = 8;
 
     /** A record of re-accepted Paxos entries. Body: first index (8), last index (8), round (8). */
@@ -231,9 +227,7 @@ final class JournalFormat {
         return bytes;
     }
 
-    /**
-     * A record's encoded size in bytes. For a record with several log entries, their total size.
-     */
+    /** A record's encoded size in bytes; for a record with several log entries, their total. */
     static long recordsBytes(JournalRecord durable) {
         return switch (durable) {
             case JournalRecord.Rebased _ -> RECORD_HEADER_BYTES + 16;

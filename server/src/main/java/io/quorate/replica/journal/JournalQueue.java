@@ -40,10 +40,8 @@ public final class JournalQueue {
     }
 
     /**
-     * A staged batch, which is durable after the next fsync.
-     *
-     * @param persists how many requests it acknowledges
-     * @param bytes the size of its records
+     * A staged batch, which is durable after the next fsync. {@code persists} is how many requests
+     * it acknowledges, and {@code bytes} is the size of its records.
      */
     public record Staged(int persists, long bytes) {}
 
@@ -108,10 +106,8 @@ public final class JournalQueue {
     }
 
     /**
-     * Appends as many waiting records as fit one batch to the journal, without an fsync. If the
-     * disk is full, they stay queued for a later call.
-     *
-     * @return what has to be fsynced; empty if nothing waits or the disk is full
+     * Appends one batch of waiting records, without an fsync, and returns what to fsync. Empty if
+     * nothing waits, or if the disk is full: the records then stay queued for a later call.
      */
     public Optional<Staged> stage() throws IOException {
         reportBacklogs();
@@ -126,10 +122,7 @@ public final class JournalQueue {
         return Optional.of(new Staged(batch.size(), bytes));
     }
 
-    /**
-     * Once per new segment, tells each group which of its entries keep older segments from being
-     * deleted.
-     */
+    /** Once per new segment, tells each group which of its entries keep older segments on disk. */
     private void reportBacklogs() throws IOException {
         if (backlogReportedInSegment == journal.currentSegment()) return;
         backlogReportedInSegment = journal.currentSegment();

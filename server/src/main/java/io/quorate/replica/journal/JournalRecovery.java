@@ -38,10 +38,7 @@ final class JournalRecovery {
             int crc,
             List<String> holes) {}
 
-    /**
-     * The most corrupt places in the journal that are reported. A disk with more is unusable
-     * anyway.
-     */
+    /** The most corrupt places that are reported. A disk with more is unusable anyway. */
     private static final int HOLES_LISTED_MAX = 16;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10);

@@ -5,13 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/**
- * The header of a segment.
- *
- * @param identity the identity of its journal
- * @param number its position among the segments
- * @param bytes the size of the file
- */
+/** A segment's header: its journal's identity, its position in the journal, and its file size. */
 record SegmentHeader(long identity, long number, int bytes) {
 
     ByteBuffer encode() {

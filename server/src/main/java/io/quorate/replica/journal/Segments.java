@@ -70,7 +70,6 @@ final class Segments {
         return new SegmentBacklog(marks);
     }
 
-    /** The total size of the segments on disk. */
     long bytes() {
         long bytes = 0;
         for (Segment segment : open) bytes += segment.bytes;

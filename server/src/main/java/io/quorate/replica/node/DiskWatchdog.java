@@ -30,7 +30,7 @@ final class DiskWatchdog {
     private int missedChecks;
     private boolean isStalled;
 
-    /** A group has given records to the journal. */
+    /** Records that a group has given records to the journal, and now waits for their fsync. */
     void submitted(GroupId group, long ticket) {
         waiting.put(group, ticket);
     }

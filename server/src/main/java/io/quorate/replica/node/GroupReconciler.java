@@ -65,10 +65,7 @@ public final class GroupReconciler {
     private final TxnDriver txns = new TxnDriver(new TxnHost());
     private final NodeId self;
 
-    /**
-     * The groups, newest first. Leader balancing moves leaders in this order, to disturb the fewest
-     * clients.
-     */
+    /** The groups, newest first: the order of leader balancing, to disturb the fewest clients. */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
 
@@ -80,9 +77,7 @@ public final class GroupReconciler {
 
     private long nextReconcileNanos = Long.MIN_VALUE;
 
-    /**
-     * @param stored the keyspace directory as this node last saved it to disk
-     */
+    /** {@code stored} is the keyspace directory as this node last saved it to disk. */
     public GroupReconciler(NodeId self, Directory stored, GroupScheduler scheduler, Host host) {
         this.self = self;
         this.directory = stored;
@@ -104,7 +99,6 @@ public final class GroupReconciler {
         return rings;
     }
 
-    /** Stops managing a group that was unregistered. */
     public void unregister(GroupId group) {
         groups.remove(group);
         txns.unregister(group);

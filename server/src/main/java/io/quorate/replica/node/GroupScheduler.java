@@ -102,19 +102,13 @@ public final class GroupScheduler implements Mailboxes {
         };
     }
 
-    /**
-     * Sets where replicas get this node's status in a multi-site cluster. Call it before the
-     * scheduler first runs.
-     */
+    /** Sets the source of this node's multi-site status. Call before the scheduler first runs. */
     public void follow(Supplier<SiteStatus> status, LongSupplier wakeNanos) {
         site = Optional.of(status);
         siteWakeNanos = wakeNanos;
     }
 
-    /**
-     * Enables election timeouts that grow under load ({@link TimeoutSlack}). Call it before the
-     * scheduler first runs.
-     */
+    /** Lets election timeouts grow under load ({@link TimeoutSlack}). Call before the first run. */
     public void adaptTimeouts() {
         slack = Optional.of(new TimeoutSlack());
     }
@@ -150,10 +144,7 @@ public final class GroupScheduler implements Mailboxes {
         queue(slot);
     }
 
-    /**
-     * Unregisters a replica after a last turn, in which it responds to all callers. Must not be
-     * called during a pass.
-     */
+    /** Unregisters a replica after a last turn to answer its callers. Never call during a pass. */
     public void unregister(GroupId group) {
         Slot slot = slots.remove(group);
         runQueue.remove(slot);
@@ -185,9 +176,7 @@ public final class GroupScheduler implements Mailboxes {
         }
     }
 
-    /**
-     * The reason why this node is fenced, that is, limited to eventual reads; empty if it is not.
-     */
+    /** Why this node is fenced, that is, limited to eventual reads; empty if it is not. */
     public Optional<Failure.Fenced> fence() {
         return site.flatMap(status -> status.get().fence());
     }
@@ -211,11 +200,7 @@ public final class GroupScheduler implements Mailboxes {
         slot.isQueued = true;
     }
 
-    /**
-     * Runs each replica that has work to do, at most once.
-     *
-     * @return how many inputs were waiting for those replicas
-     */
+    /** Runs each replica that has work, at most once. Returns how many inputs were waiting. */
     public int pass() {
         long begun = clock.getAsLong();
         for (Slot slot : slots.values()) {
@@ -347,10 +332,7 @@ public final class GroupScheduler implements Mailboxes {
         return requests + requestsElsewhere.getAsInt();
     }
 
-    /**
-     * Includes requests that wait outside the replicas, such as open transactions, in the
-     * scheduler's count of client requests.
-     */
+    /** Also counts client requests that wait outside the replicas, such as open transactions. */
     void alsoCount(IntSupplier waiting) {
         requestsElsewhere = waiting;
     }

@@ -12,10 +12,9 @@ public final class IncarnationCheck {
     public interface PeerIncarnations {
 
         /**
-         * Looks up a peer, and records its incarnation if the peer is new.
-         *
-         * @return the recorded incarnation if it differs from this one; otherwise empty
-         * @throws java.io.UncheckedIOException if a new peer cannot be written to disk now
+         * Records a new peer's incarnation, or throws {@code UncheckedIOException} if the disk
+         * write fails. Returns the recorded incarnation if it differs from this one; otherwise
+         * empty.
          */
         Optional<Long> register(NodeId peer, long incarnation);
     }

@@ -20,9 +20,7 @@ public final class JournalBatcher implements JournalPort {
     private final BooleanSupplier hasTurnsLeft;
     private List<Request> batch = new ArrayList<>();
 
-    /**
-     * @param hasTurnsLeft whether another replica may still run in the current scheduler pass
-     */
+    /** {@code hasTurnsLeft} says whether another replica may still run in this scheduler pass. */
     public JournalBatcher(Consumer<List<Request>> journal, BooleanSupplier hasTurnsLeft) {
         this.journal = journal;
         this.hasTurnsLeft = hasTurnsLeft;
@@ -34,9 +32,7 @@ public final class JournalBatcher implements JournalPort {
         if (!hasTurnsLeft.getAsBoolean()) flush();
     }
 
-    /**
-     * Submits the collected writes to the journal. Called after each pass over the node's replicas.
-     */
+    /** Submits the collected writes to the journal. Called after each pass over the replicas. */
     public void flush() {
         if (batch.isEmpty()) return;
         journal.accept(batch);

@@ -32,9 +32,7 @@ final class LeaderBalancer {
         this.self = self;
     }
 
-    /**
-     * @param voters the voters that are up and healthy
-     */
+    /** {@code voters} must hold only the voters that are up and healthy. */
     void rebalance(Collection<ManagedGroup> managedGroups, SortedSet<NodeId> voters) {
         var groups = new TreeSet<GroupId>();
         managedGroups.forEach(managed -> groups.add(managed.group));

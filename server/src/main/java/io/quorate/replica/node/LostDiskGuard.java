@@ -84,10 +84,7 @@ public final class LostDiskGuard {
         confirmIfAllAccepted();
     }
 
-    /**
-     * Records that a peer has accepted the id of this node's data directory, and so sees no sign of
-     * a lost disk.
-     */
+    /** Records that a peer accepted this node's data directory id, and so sees no lost disk. */
     public void accepted(long nowNanos, NodeId by) {
         if (status instanceof DataDirStatus.Confirmed) return;
         acceptedBy.add(by);

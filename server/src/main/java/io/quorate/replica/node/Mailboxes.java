@@ -6,10 +6,7 @@ import io.quorate.replica.api.ReplicaInput;
 /** How adapters reach the replicas of a node. */
 public interface Mailboxes {
 
-    /**
-     * Queues an input for one group. If the node does not host the group, a request is refused, and
-     * any other input is dropped.
-     */
+    /** Queues an input. For a group not hosted here, refuses requests and drops other inputs. */
     void post(GroupId group, ReplicaInput input);
 
     /** Queues an input for every group. */

@@ -69,7 +69,6 @@ public final class RingReconciler {
         return Optional.ofNullable(views.get(ring)).map(view -> view.limits);
     }
 
-    /** Stops managing a ring that was unregistered. */
     public void unregister(GroupId ring) {
         views.remove(ring);
     }
@@ -121,10 +120,7 @@ public final class RingReconciler {
                 .ifPresent(firstGroup::propose);
     }
 
-    /**
-     * The local replica's ring configuration, if it is newer than the one in the keyspace
-     * directory, which group 1 stores.
-     */
+    /** The local replica's ring, if it is newer than the one in group 1's keyspace directory. */
     private Optional<Ring> aheadOfDirectory(GroupId ring) {
         Optional<Ring> applied =
                 groups.first().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
@@ -171,8 +167,7 @@ public final class RingReconciler {
         ManagedGroup firstGroup = groups.first();
         var command = new Command.ChangeRing(ring, change);
         Directory current = firstGroup.state.directory();
-        // Wait until group 1's log records a new member's zone before placing a replica on that
-        // member.
+        // Place no replica on a new member until group 1's log records that member's zone.
         if (!current.zones().equals(groups.zones())) return;
         // Wait while the local replica's ring is newer than group 1's directory. Otherwise the
         // directory would give the same version number to two different ring configurations.

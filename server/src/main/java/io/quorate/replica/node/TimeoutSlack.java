@@ -21,9 +21,7 @@ final class TimeoutSlack {
      */
     private static final int DELAYS_PER_SLACK = 4;
 
-    /**
-     * If the election timeout fires twice within this time, the first election counts as failed.
-     */
+    /** If the election timeout fires twice within this time, the first election has failed. */
     static final long SHORT_TERM_NANOS = 10_000_000_000L;
 
     /** The extra election timeout after one failed election. Each further failure doubles it. */

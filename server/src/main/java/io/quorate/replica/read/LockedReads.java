@@ -17,9 +17,7 @@ import java.util.Optional;
  */
 final class LockedReads implements Timed {
 
-    /**
-     * The longest wait for locks: below the client's timeout, so the client gets a specific error.
-     */
+    /** The longest lock wait: below the client's timeout, so the client gets a specific error. */
     static final long WAIT_NANOS_MAX = 750_000_000;
 
     /** How long a read waits before it asks for a {@link ReadBarrier}, and before it asks again. */

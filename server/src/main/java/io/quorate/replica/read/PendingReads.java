@@ -13,9 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The waiting linearizable reads, in batches keyed by request number (ticket). A batch first waits
- * for the consensus engine to confirm a read index, and then for the state machine to apply that
- * index.
+ * The waiting linearizable reads, batched by request number (ticket). A batch waits for the engine
+ * to confirm a read index, and then for the state machine to apply that index.
  */
 final class PendingReads {
 
@@ -53,10 +52,7 @@ final class PendingReads {
         if (batch != null) confirmed.add(new Confirmed(index, batch));
     }
 
-    /**
-     * Fails the batch of reads whose read-index request, identified by this ticket, was refused.
-     * Returns the number of reads.
-     */
+    /** Fails the reads whose read-index request (this ticket) was refused. Returns how many. */
     int refused(long ticket, Failure failure) {
         Batch batch = requested.remove(ticket);
         return batch == null ? 0 : fail(batch.callbacks(), failure);
@@ -89,10 +85,8 @@ final class PendingReads {
     }
 
     /**
-     * Passes to {@code serve} every read whose read index is applied.
-     *
-     * @param onConfirmed is called before the reads of each read index are served, with the time at
-     *     which that index was requested
+     * Passes to {@code serve} every read whose read index is applied. Before the reads of each
+     * index, calls {@code onConfirmed} with the time at which that index was requested.
      */
     void serveApplied(long appliedIndex, LongConsumer onConfirmed, Consumer<ReadCallback> serve) {
         for (int left = confirmed.size(); left > 0; left--) {

@@ -75,7 +75,6 @@ public final class ByteRateLimiter {
         alarm.at(bucket.refilledNanos + owedMillis * 1_000_000);
     }
 
-    /** Takes this many bytes from the bucket. */
     public void spend(long bytes) {
         bucket.spent += bytes;
         awaited = bucket.spent;

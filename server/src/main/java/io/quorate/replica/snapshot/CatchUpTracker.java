@@ -28,10 +28,7 @@ public final class CatchUpTracker {
     private final long timeoutNanos;
     private final TreeMap<NodeId, Member> members = new TreeMap<>();
 
-    /**
-     * @param timeoutNanos if a member makes no progress for this long, the journal stops keeping
-     *     entries for it
-     */
+    /** The journal stops keeping entries for a member that makes no progress for this timeout. */
     public CatchUpTracker(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }

@@ -42,7 +42,6 @@ public final class ContentHash {
         return hash.finish();
     }
 
-    /** The whole hash in hexadecimal digits. */
     public static String hex(Bytes hash) {
         return HexFormat.of().formatHex(hash.toArray());
     }

@@ -10,12 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The list of a snapshot's files. It does not name the members, because the state itself contains
- * them.
- *
- * @param applied the last entry that the state has applied
- * @param revision the revision of the state
- * @param files the snapshot's files, with unique names
+ * The list of a snapshot's files, with unique names, and the last applied entry and revision of its
+ * state. It does not name the members, because the state itself contains them.
  */
 public record Manifest(LogId applied, long revision, List<SnapshotFile> files) {
 

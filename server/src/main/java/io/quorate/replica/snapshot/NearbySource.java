@@ -13,9 +13,8 @@ import java.util.OptionalLong;
 public final class NearbySource {
 
     /**
-     * Staggers the members of a site, so that they accept a snapshot from another site one by one.
-     * The first member waits for this many repeats of the offer, the second twice as long, and so
-     * on.
+     * Staggers a site's members, so that they accept a snapshot from another site one by one. The
+     * first waits for this many repeats of the offer, the second twice as long, and so on.
      */
     private static final int OFFERS_PER_RANK = 4;
 

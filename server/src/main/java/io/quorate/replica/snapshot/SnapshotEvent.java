@@ -2,19 +2,14 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.NodeId;
 
-/**
- * A snapshot event for the operator. Byte counts refer to the snapshot's files, times are in
- * nanoseconds.
- */
+/** A snapshot event for the operator. Sizes refer to its files; times are in nanoseconds. */
 public sealed interface SnapshotEvent {
 
-    /** This node took a snapshot of its state. */
     record Taken(long index, long bytes, int files) implements SnapshotEvent {}
 
     /** This node could not take a snapshot, most likely because the disk has no space. */
     record NotTaken() implements SnapshotEvent {}
 
-    /** This node began to offer a member a snapshot. */
     record SendingBegan(NodeId to, long index, long bytes) implements SnapshotEvent {}
 
     /** A member now has the snapshot. {@code bytesSent} excludes the files that it already had. */

@@ -2,24 +2,14 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
 
-/**
- * One file of a snapshot.
- *
- * @param name its name in the state machine's database
- * @param bytes its size
- * @param hash the SHA-256 of its content
- */
+/** One file of a snapshot: its name in the state machine's database, its size and its SHA-256. */
 public record SnapshotFile(String name, long bytes, Bytes hash) {
 
-    /** The longest name, in characters. */
     static final int NAME_CHARACTERS_MAX = 128;
 
     private static final String NAME_REGEX = "[A-Za-z0-9_-][A-Za-z0-9._-]*";
 
-    /**
-     * @throws IllegalArgumentException if it is no valid file of a snapshot. The name is used in a
-     *     path, so it must not lead to another directory
-     */
+    /** Rejects an invalid file. The name is used in a path, so it must not leave the directory. */
     public SnapshotFile {
         if (name.length() > NAME_CHARACTERS_MAX || !name.matches(NAME_REGEX))
             throw new IllegalArgumentException("not a file's name: '" + name + "'");

@@ -42,19 +42,11 @@ public sealed interface SnapshotMessage extends PeerMessage {
     /** The receiver has got the offer and is busy, with this snapshot or another. */
     record Busy(Bytes snapshot) implements SnapshotMessage {}
 
-    /**
-     * Requests a chunk.
-     *
-     * @param file the position of the file in the manifest
-     */
+    /** Requests a chunk. {@code file} is the file's position in the manifest. */
     record ChunkRequest(Bytes snapshot, int file, long offset, int length)
             implements SnapshotMessage {}
 
-    /**
-     * A requested chunk.
-     *
-     * @param crc the CRC-32C of the content
-     */
+    /** A requested chunk. {@code crc} is the CRC-32C of the content. */
     record Chunk(Bytes snapshot, int file, long offset, int crc, Bytes content)
             implements SnapshotMessage {
 

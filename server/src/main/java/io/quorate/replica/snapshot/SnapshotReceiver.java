@@ -11,25 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Receives and installs a snapshot. After an offer, it requests the missing chunks, a few at a time
- * and each file in order. Then it has the snapshot verified and installs it, unless the log has
- * meanwhile caught up with it.
+ * Receives a snapshot: after an offer, requests the missing chunks, a few at a time and each file
+ * in order. Then has the snapshot verified and installs it, unless the log has caught up.
  */
 public final class SnapshotReceiver {
 
-    /** The callbacks and queries that the receiver needs from its replica. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
         void send(NodeId to, SnapshotMessage message);
 
-        /**
-         * The index up to which this node can apply entries from its own log. A snapshot is
-         * accepted only if it is newer.
-         */
+        /** The index up to which this node can apply its own log. A snapshot must be newer. */
         long commitIndex();
 
-        /** Whether this node accepts a snapshot from this member. */
         boolean mayComeFrom(NodeId member);
 
         /** Stops applying entries until {@link #installed}. */
@@ -244,9 +238,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Handles a full disk: deletes the partial snapshot, and makes offers wait for a while. The
-     * sender is not told of a failure, because it would take a new snapshot, which would not fit
-     * either.
+     * Handles a full disk: deletes the partial snapshot, and delays offers. The sender is not told,
+     * because it would take a new snapshot, which would not fit either.
      */
     public void noSpace(long nowNanos, SnapshotResult.NoSpace result) {
         if (phase == Phase.IDLE || !result.snapshot().equals(id)) return;

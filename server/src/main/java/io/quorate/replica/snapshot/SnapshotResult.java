@@ -15,29 +15,18 @@ public sealed interface SnapshotResult {
     /** A chunk was read; empty if the snapshot is not there or cannot be read. */
     record Read(long ticket, Optional<Bytes> content) implements SnapshotResult {}
 
-    /**
-     * The disk is ready to receive chunks.
-     *
-     * @param received for each file, the bytes that this node already has
-     */
+    /** The disk is ready for chunks. {@code received} counts each file's bytes already here. */
     record Begun(Bytes snapshot, List<Long> received) implements SnapshotResult {}
 
     /**
-     * A chunk was written.
-     *
-     * @param received the bytes of the file that this node has now; 0 if the file was complete but
-     *     corrupt
+     * A chunk was written. This node now has {@code received} bytes of the file; 0 if the file was
+     * complete but corrupt.
      */
     record Written(Bytes snapshot, int file, long received) implements SnapshotResult {}
 
-    /**
-     * All files have arrived and were checked.
-     *
-     * @param why what is wrong, if anything
-     */
+    /** All files have arrived and were checked. {@code why} says what is wrong, if anything. */
     record Finished(Bytes snapshot, Optional<String> why) implements SnapshotResult {}
 
-    /** The disk has no space for the incoming snapshot. */
     record NoSpace(Bytes snapshot, String why) implements SnapshotResult {}
 
     /** The disk failed to store the incoming snapshot, for another reason than lack of space. */

@@ -26,16 +26,14 @@ import java.util.function.Predicate;
  */
 public final class SnapshotSender {
 
-    /** The callbacks and queries that the sender needs from its replica. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
         void send(NodeId to, SnapshotMessage message);
 
         /**
-         * A snapshot transfer has ended.
-         *
-         * @param base the last entry that the receiver now has; empty on failure
+         * A snapshot transfer has ended. {@code base} is the last entry that the receiver now has;
+         * empty on failure.
          */
         void ended(NodeId to, Optional<LogId> base);
 
@@ -105,9 +103,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * Starts sending a snapshot to a member, unless a transfer to it is already running.
-     *
-     * @param afterIndex the snapshot must be newer than this index, which this node has applied
+     * Starts sending a snapshot to a member, unless a transfer to it is already running. The
+     * snapshot must be newer than {@code afterIndex}, which this node has applied.
      */
     public void begin(long nowNanos, NodeId to, long afterIndex) {
         if (transfers.containsKey(to)) return;
@@ -150,7 +147,6 @@ public final class SnapshotSender {
         stop(_ -> true, CORRUPT);
     }
 
-    /** Aborts the transfers to the matching members. */
     public void stop(Predicate<NodeId> shouldStop, String why) {
         for (NodeId to : List.copyOf(transfers.keySet())) {
             if (shouldStop.test(to)) end(to, why);
@@ -383,7 +379,6 @@ public final class SnapshotSender {
         return current.map(now -> now.manifest().applied().index()).orElse(Long.MAX_VALUE);
     }
 
-    /** The size of the last snapshot, in bytes. */
     public long lastBytes() {
         return lastBytes;
     }

@@ -46,10 +46,7 @@ final class PromotionAcceptor {
         return state.mode(context.self);
     }
 
-    /**
-     * The epoch (failover generation) that the last site promotion began, as far as this node
-     * knows; 0 if there was none.
-     */
+    /** The epoch (failover generation) begun by the last known site promotion; 0 if none. */
     long promotedEpoch() {
         return Math.max(state.epoch(), context.members().epoch());
     }

@@ -43,7 +43,7 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         return members.find(node).isPresent();
     }
 
-    /** Whether a node is a member under this plan, or a removed member. */
+    /** Whether this plan lists a node, either as a member or as removed. */
     public boolean names(NodeId node) {
         return includes(node) || members.isRemoved(node);
     }

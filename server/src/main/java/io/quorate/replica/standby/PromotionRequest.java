@@ -18,10 +18,7 @@ public record PromotionRequest(
     /** Receives the promotion's result. Exactly one method is called, on the event loop. */
     public interface Callback {
 
-        /**
-         * Called when the promotion is decided and the new voters are restarting, or when a dry run
-         * has finished.
-         */
+        /** Called when the promotion is decided and the new voters restart, or a dry run ends. */
         void done(Result result);
 
         /**

@@ -36,25 +36,17 @@ public record PromotionState(
 
     public record Vote(Ballot ballot, PromotionPlan plan) {}
 
-    /**
-     * The state of a node that has just learned which plan was chosen for promoting a standby site.
-     */
+    /** The state of a node that has just learned the chosen plan for promoting a standby site. */
     static PromotionState of(PromotionPlan chosen) {
         return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
     }
 
-    /**
-     * The state of a sole survivor of a lost majority, after it has written to its journal the
-     * membership that contains only itself.
-     */
+    /** The state of a lost majority's sole survivor, once its journal names it the only member. */
     public static PromotionState ofSurvivor(String site, Members alone) {
         return of(new PromotionPlan(site, alone, new TreeMap<>())).cut();
     }
 
-    /**
-     * The site promotion plan that a node must still apply to its journal before it starts its
-     * groups, if any.
-     */
+    /** The site promotion plan to apply to a node's journal before its groups start, if any. */
     public Optional<PromotionPlan> pending(NodeId self) {
         return plan.filter(its -> !isCut && its.includes(self));
     }

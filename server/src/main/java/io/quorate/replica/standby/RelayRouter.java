@@ -111,8 +111,8 @@ final class RelayRouter {
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
     /**
-     * For each receiver, since when the relay node is known to have had the messages that the
-     * receiver has not acknowledged yet.
+     * For each receiver with unacknowledged messages: the time since which the relay node is known
+     * to have had those messages.
      */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 
@@ -258,7 +258,6 @@ final class RelayRouter {
                 && monitor.isUp(nowNanos, node);
     }
 
-    /** Sends the batches that are due. */
     void flush(long nowNanos) {
         toRelays.forEach(
                 (relay, batch) -> sendInFrames(relay, context.self, batch.takeIfDue(nowNanos)));

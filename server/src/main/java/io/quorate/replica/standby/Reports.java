@@ -68,10 +68,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
-    /**
-     * For each group, how many milliseconds of the latest writes may be lost by this plan to
-     * promote a standby site; empty if unknown.
-     */
+    /** How many milliseconds of each group's writes this promotion may lose; empty if unknown. */
     SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {

@@ -48,8 +48,7 @@ final class SiteMonitor {
     SiteMonitor(StandbyContext context) {
         this.context = context;
         startNanos = context.host.nowNanos();
-        // Leases granted before a restart are forgotten, so assume that this node has just granted
-        // one.
+        // A restart forgets granted leases, so assume that this node has just granted one.
         grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
     }
 
@@ -137,9 +136,7 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /**
-     * Given a time for each member of a site, returns the latest time that a majority has reached.
-     */
+    /** Given a time for each member of a site, the latest time that a majority has reached. */
     private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
         long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
         return times[times.length - sites.majority(site)];
@@ -182,10 +179,7 @@ final class SiteMonitor {
         return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
     }
 
-    /**
-     * Whether a node's heartbeats are overdue. If it never sent one, the silence is measured from
-     * this node's start.
-     */
+    /** Whether a node's heartbeats are overdue, counted from this node's start if it sent none. */
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();

@@ -118,10 +118,7 @@ public final class StandbyCodec {
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
     }
 
-    /**
-     * Decodes a reply. Its revisions come last and are optional, because members below cluster
-     * version 9 send none.
-     */
+    /** Decodes a reply. Its trailing revisions are absent if sent below cluster version 9. */
     private static StandbyMessage.Reply reply(RowReader from) {
         long epoch = from.varint();
         PromotionState state = state(from);

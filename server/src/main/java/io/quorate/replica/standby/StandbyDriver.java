@@ -44,9 +44,8 @@ public final class StandbyDriver {
     private Optional<PromotionCoordinator> promotion = Optional.empty();
 
     /**
-     * This node's site status, precomputed in two variants. {@code site} applies while the node
-     * holds a lease from every site, and {@code expired} once it has lost one and must stop
-     * serving.
+     * This node's site status in two variants. {@code site} applies while the node holds a lease
+     * from every site, and {@code expired} once it has lost one and must stop serving.
      */
     private SiteStatus site;
 
@@ -154,10 +153,7 @@ public final class StandbyDriver {
         return acceptor.state().plan().filter(plan -> plan.members().isRemoved(node)).isPresent();
     }
 
-    /**
-     * Runs due timers and sends due batches. The event loop calls this after each scheduler pass,
-     * before it sends messages.
-     */
+    /** Runs due timers and sends due batches. Called after each scheduler pass, before sending. */
     public void run(long nowNanos) {
         if (nowNanos >= tickNanos) tick(nowNanos);
         if (areSitesUsed) router.flush(nowNanos);
@@ -206,10 +202,7 @@ public final class StandbyDriver {
         }
     }
 
-    /**
-     * Sends a message of a consensus group. Drops it if this node is paused for a site promotion,
-     * or was excluded by one.
-     */
+    /** Sends a group's message, unless a site promotion has paused or excluded this node. */
     public void send(GroupId group, NodeId to, PeerMessage message) {
         if (!isActive) return;
         if (areSitesUsed) router.send(group, to, message);
@@ -281,9 +274,8 @@ public final class StandbyDriver {
     }
 
     /**
-     * A status text saying that this node was removed from the cluster; empty if it was not.
-     * Otherwise a removed node would just show all peers as down, since they refuse its
-     * connections.
+     * A status text if this node was removed from the cluster; else empty. Without it, a removed
+     * node would just show all peers as down, since they refuse its connections.
      */
     private Optional<String> removal() {
         return host.isRemoved() && !context.members().voters().contains(context.self)
@@ -298,11 +290,10 @@ public final class StandbyDriver {
     }
 
     /**
-     * Switches over to a site: its members become the voters of group 1. The other groups then
-     * change their voters to match.
+     * Switches over to a site: its members become the voters of group 1, and then of other groups.
      *
-     * @param refused receives the reason if a switchover is unsafe now; {@code callback} is then
-     *     not called
+     * @param refused gets the reason if a switchover is unsafe now; {@code callback} is then not
+     *     called
      */
     public void switchOver(String to, Consumer<String> refused, ChangeCallback callback) {
         EngineView first = context.first().engine();

@@ -34,7 +34,6 @@ public interface StandbyHost {
     /** Whether this node was removed from the cluster, as its log or a member says. */
     boolean isRemoved();
 
-    /** Whether the node's disk has free space. */
     boolean hasSpace();
 
     /** Stores a state durably, however long that takes, and then runs an action on the loop. */

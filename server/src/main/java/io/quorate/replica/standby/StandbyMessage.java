@@ -29,10 +29,8 @@ public sealed interface StandbyMessage extends PeerMessage {
     record Stamp(long process, long nanos) {}
 
     /**
-     * Acknowledges a heartbeat.
-     *
-     * @param heldNanos how long ago that heartbeat arrived
-     * @param grantNanos the granted lease: for this long, the sender supports no promotion
+     * Acknowledges a heartbeat that arrived {@code heldNanos} ago, and grants a lease: the sender
+     * supports no promotion for {@code grantNanos}.
      */
     record Echo(Stamp sent, long heldNanos, long grantNanos) {}
 

@@ -40,9 +40,7 @@ public record StandbyStatus(
      */
     public record Site(String name, boolean isPrimary, List<Node> members, List<Lag> lags) {}
 
-    /**
-     * @param mode the node's mode; empty if the node is down
-     */
+    /** A node and its mode, which is empty if the node is down. */
     public record Node(NodeId id, Optional<StandbyMessage.Mode> mode) {
 
         boolean isActive() {

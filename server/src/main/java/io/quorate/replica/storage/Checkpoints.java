@@ -38,9 +38,8 @@ final class Checkpoints {
     }
 
     /**
-     * Takes a snapshot. The manifest is read from the copy itself, so that it matches.
-     *
-     * @return empty if there is no space, or nothing was applied yet
+     * Takes a snapshot; empty if there is no space, or nothing was applied yet. The manifest is
+     * read from the copy itself, so that it matches.
      */
     Optional<Manifest> take(Store live) throws IOException {
         String name = StateNames.checkpoint(++lastNumber);

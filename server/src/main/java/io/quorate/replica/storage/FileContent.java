@@ -40,10 +40,7 @@ final class FileContent {
         }
     }
 
-    /**
-     * Allocates a read buffer of the file's size, up to a limit. It has at least one byte, so that
-     * reads can make progress.
-     */
+    /** A read buffer of the file's size, up to a limit; at least 1 byte, so that reads progress. */
     private static ByteBuffer bufferFor(DiskFile file) throws IOException {
         return ByteBuffer.allocate(Math.clamp(file.size(), 1, BUFFER_BYTES));
     }

@@ -70,10 +70,7 @@ final class IncomingSnapshot {
         return ContentHash.hex(file.hash());
     }
 
-    /**
-     * Whether this is the temporary name of a partly or fully received file. Such files are named
-     * after their content hash.
-     */
+    /** Whether this is the temporary name (content hash) of a partly or fully received file. */
     private static boolean isHashName(String name) {
         return name.endsWith(PART) || name.length() == 2 * ContentHash.BYTES;
     }
@@ -111,9 +108,8 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Appends a chunk to a file. Ignores a chunk whose offset is not the file's current end.
-     *
-     * @return the bytes of the file received so far; 0 if it was complete but corrupt
+     * Appends a chunk to a file, unless its offset is not the file's current end. Returns the
+     * file's bytes received so far; 0 if it was complete but corrupt.
      */
     long write(int index, long offset, Bytes content) throws IOException {
         SnapshotFile file = manifest.files().get(index);
@@ -128,7 +124,7 @@ final class IncomingSnapshot {
         return received < file.bytes() || complete(file) ? received : 0;
     }
 
-    /** Renames a fully received file after its hash, or deletes it if the hash does not match. */
+    /** Renames a fully received file to its hash, or deletes it if the hash does not match. */
     private boolean complete(SnapshotFile file) throws IOException {
         if (present.contains(name(file))) return true;
         String name = name(file) + PART;
@@ -165,10 +161,7 @@ final class IncomingSnapshot {
         directory.syncDirectory();
     }
 
-    /**
-     * Deletes the hash-based names that the files had during the transfer. Call it once the
-     * snapshot is installed.
-     */
+    /** Deletes the files' hash-based transfer names. Call it once the snapshot is installed. */
     static void removeHashNames(Disk directory) throws IOException {
         for (Disk.Name found : directory.list()) {
             if (found.isFile() && isHashName(found.name())) directory.delete(found.name());

@@ -12,8 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * The data in one group's snapshot that a backup checks for consistency with the snapshots of the
- * other groups.
+ * The data in one group's snapshot that a backup checks against the other groups' snapshots.
  *
  * @param txnChecksums see {@link TxnTable#checksums}
  */

@@ -108,19 +108,12 @@ public final class StateDirectories implements AutoCloseable {
         return live;
     }
 
-    /**
-     * The index of the snapshot from which the state at startup was installed; 0 if none. Any
-     * thread may call this.
-     */
+    /** The index of the snapshot that the state at startup came from; 0 if none. Thread-safe. */
     public long initialSnapshotIndex() {
         return initialSnapshotIndex;
     }
 
-    /**
-     * Makes the live state durable.
-     *
-     * @return false if there is no space for it
-     */
+    /** Makes the live state durable. Returns false if there is no space for it. */
     public boolean flush() {
         return live.flush();
     }
@@ -130,11 +123,7 @@ public final class StateDirectories implements AutoCloseable {
         return kind.durableApplied(live);
     }
 
-    /**
-     * Takes a snapshot of the live state.
-     *
-     * @return empty if there is no space, or nothing was applied yet
-     */
+    /** Takes a snapshot of the live state; empty if there is no space or nothing is applied yet. */
     public Optional<Manifest> takeSnapshot() throws IOException {
         return checkpoints.take(live);
     }
@@ -185,9 +174,8 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
-     * Writes a chunk.
-     *
-     * @return the bytes of the file that are here now; 0 if it was complete but corrupt
+     * Writes a chunk. Returns how many bytes of the file are here now; 0 if the file was complete
+     * but corrupt.
      */
     public long write(Bytes snapshot, int file, long offset, Bytes content) throws IOException {
         return pending(snapshot).write(file, offset, content);
@@ -202,9 +190,8 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
-     * Checks the received snapshot, makes it durable, and opens it.
-     *
-     * @return what is wrong, if anything; the snapshot is then deleted
+     * Checks the received snapshot, makes it durable, and opens it. If something is wrong, deletes
+     * the snapshot and returns the reason.
      */
     public Optional<String> finish(Bytes snapshot) throws IOException {
         IncomingSnapshot all = pending(snapshot);

@@ -17,10 +17,9 @@ public interface StateDisk {
     long freeBytes() throws IOException;
 
     /**
-     * Hard-links an immutable file into another directory. The new name must be free. This takes no
-     * space for the content if the disk supports it.
-     *
-     * @return false if the file does not exist any more, or the disk does not support this
+     * Hard-links an immutable file into another directory, under a name that must be free. The
+     * content takes no extra space. Returns false if the file is gone, or the disk lacks hard
+     * links.
      */
     boolean hardLink(String directory, String file, String toDirectory, String name)
             throws IOException;

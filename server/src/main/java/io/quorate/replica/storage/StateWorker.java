@@ -61,11 +61,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
     private final TaskRunner runner;
     private final Consumer<ReplicaInput> inputs;
 
-    /**
-     * Creates a worker for state directories, which only the given runner may use from then on.
-     *
-     * @param inputs where the results go
-     */
+    /** From now on only {@code runner} may use the directories. Results go to {@code inputs}. */
     public StateWorker(
             StateDirectories directories, TaskRunner runner, Consumer<ReplicaInput> inputs) {
         this.directories = directories;
@@ -77,10 +73,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         runner.post(cost, () -> inputs.accept(new ReplicaInput.FromSnapshotStore(work.run())));
     }
 
-    /**
-     * Queues a task for an incoming snapshot. If it fails, the snapshot is not installed, and the
-     * state stays as it is.
-     */
+    /** Queues a task for an incoming snapshot. A failure cancels the install; the state stays. */
     private void postIncoming(Bytes snapshot, Cost cost, Work<SnapshotResult> work) {
         post(
                 cost,
@@ -95,9 +88,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
                 });
     }
 
-    /**
-     * Runs a task on a snapshot of this node's state. Reports an I/O error, and then returns empty.
-     */
+    /** Runs a task on a snapshot of this node's state. Reports an I/O error and returns empty. */
     private <T> Optional<T> orEmpty(Work<Optional<T>> work) {
         try {
             return work.run();

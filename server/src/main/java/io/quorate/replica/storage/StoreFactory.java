@@ -17,9 +17,7 @@ public interface StoreFactory {
     /**
      * Copies a database into a new directory, with all column families at one point in time. The
      * database stays in use. The copy shares its files, and so takes space only for what the
-     * database deletes later.
-     *
-     * @return false if there is no space
+     * database deletes later. Returns false if there is no space.
      */
     boolean checkpoint(Store store, String directory) throws IOException;
 

@@ -110,9 +110,8 @@ public final class LockWaitQueue {
     }
 
     /**
-     * Returns the writes that may be proposed now, in order.
+     * Takes this turn's new writes, and returns the writes that may be proposed now, in order.
      *
-     * @param arrived the writes that arrived in this turn
      * @param knowsAllLocks whether this leader has applied the entries of earlier leaders
      */
     public List<ReplicaInput.Write> admit(
@@ -163,10 +162,7 @@ public final class LockWaitQueue {
         return all;
     }
 
-    /**
-     * Empties the queue, because this node cannot propose. Returns the queued writes, followed by
-     * the newly arrived ones.
-     */
+    /** Empties the queue, as this node cannot propose. Returns queued writes, then new arrivals. */
     public List<ReplicaInput.Write> drain(List<ReplicaInput.Write> arrived) {
         if (waiting.isEmpty()) return arrived;
         Stream<ReplicaInput.Write> queued = takeAll().stream().flatMap(its -> its.write().stream());

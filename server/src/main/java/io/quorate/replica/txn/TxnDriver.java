@@ -56,7 +56,6 @@ public final class TxnDriver {
     /** The most bytes of transaction results that one run of the driver reads from the store. */
     private static final long RUN_BYTES_MAX = 16 << 20;
 
-    /** The services that the driver needs from its node. */
     public interface Host {
 
         long nowNanos();
@@ -77,10 +76,7 @@ public final class TxnDriver {
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /**
-         * The two-phase commit steps that were applied or failed since the last tick. They are not
-         * proposed again before the next tick.
-         */
+        /** Steps applied or failed since the last tick. Not proposed again until the next tick. */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -151,10 +147,8 @@ public final class TxnDriver {
 
     /**
      * Stops a group from starting cross-group transactions on this node for a time. Replaces any
-     * earlier pause.
-     *
-     * @return how many transactions that the group coordinates are incomplete. All those whose
-     *     first log entry is not applied yet add only 1 to the count
+     * earlier pause. Returns how many transactions that the group coordinates are incomplete; those
+     * whose first log entry is not applied yet together count as one.
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -396,10 +390,7 @@ public final class TxnDriver {
         }
     }
 
-    /**
-     * The callback for a proposed step of two-phase commit. If the step failed or had no effect,
-     * the driver proposes it again later.
-     */
+    /** The callback for a two-phase commit step. A failed or ineffective step is proposed again. */
     private final class Proposal implements WriteCallback {
 
         private final Group group;

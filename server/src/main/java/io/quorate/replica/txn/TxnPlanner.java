@@ -54,9 +54,7 @@ final class TxnPlanner {
 
     /**
      * The next steps of a transaction: a vote, the decision, or applying it in each participating
-     * group.
-     *
-     * @param isOverdue whether the voting phase has timed out
+     * group. {@code isOverdue} says that the voting phase has timed out.
      */
     List<Step> next(Transaction txn, boolean isOverdue) {
         if (txn.decision().isEmpty()) return vote(txn, isOverdue).stream().toList();
@@ -143,10 +141,7 @@ final class TxnPlanner {
                                 .allMatch(part -> hasFinished(part.group(), txn.id())));
     }
 
-    /**
-     * The response to a complete transaction. If this node lacks one group's results, the response
-     * says only that the transaction was done.
-     */
+    /** The response to a complete transaction; only "done" if this node lacks a group's results. */
     Outcome response(Transaction txn) {
         if (txn.decision().orElseThrow() instanceof Decision.Abort(Outcome response))
             return response;

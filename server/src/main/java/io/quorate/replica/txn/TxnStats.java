@@ -3,10 +3,8 @@ package io.quorate.replica.txn;
 import java.util.List;
 
 /**
- * A node's statistics on cross-group transactions.
- *
- * @param committed how many this node has reported to their callers as committed
- * @param aborted how many it has reported as aborted after they had begun
+ * A node's statistics on cross-group transactions. It counts those that it has reported to their
+ * callers as committed, or as aborted after they had begun.
  */
 public record TxnStats(List<TxnStatus> open, long committed, long aborted) {
 

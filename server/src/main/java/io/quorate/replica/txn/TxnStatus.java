@@ -15,7 +15,6 @@ import java.util.List;
 public record TxnStatus(
         TxnId id, Stage stage, List<GroupId> groups, List<GroupId> waitsFor, long ageNanos) {
 
-    /** The transaction's phase in two-phase commit. */
     public enum Stage {
         /** The participating groups are voting. */
         PREPARING,

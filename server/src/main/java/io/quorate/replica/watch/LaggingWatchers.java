@@ -14,10 +14,7 @@ import java.util.SequencedSet;
  */
 final class LaggingWatchers {
 
-    /**
-     * The most watches served from one page of changes. It bounds the messages that a page causes
-     * in one event loop iteration.
-     */
+    /** The most watches served from one page of changes, to bound messages per loop iteration. */
     private static final int SHARING_MAX = 512;
 
     /** One in this many pages goes to the watch that has waited longest, so that none starves. */
@@ -39,10 +36,8 @@ final class LaggingWatchers {
     }
 
     /**
-     * Removes and returns the watches that the next page of past changes will serve. At least one
-     * watch must be waiting.
-     *
-     * @param revisions the most revisions that a page can span
+     * Removes and returns the watches that the next page of past changes will serve. The page spans
+     * at most {@code revisions} revisions. At least one watch must be waiting.
      */
     List<Watcher> takeNext(int revisions) {
         Watcher first =

@@ -5,12 +5,7 @@ import io.quorate.core.access.Access;
 /** Why this node ended a watch. */
 public sealed interface WatchEnd {
 
-    /**
-     * The changes that the watch needs next were compacted.
-     *
-     * @param from the revision that the watch needs next
-     * @param compacted the first revision that is still available
-     */
+    /** The watch needs revision {@code from}, but the first one left is {@code compacted}. */
     record Compacted(long from, long compacted) implements WatchEnd {}
 
     /** The keyspace was deleted, with its history. */
@@ -28,6 +23,5 @@ public sealed interface WatchEnd {
     /** The watch's user has lost the permission, or its credential is no longer valid. */
     record Forbidden(Access why) implements WatchEnd {}
 
-    /** This node is stopping. */
     record Stopping() implements WatchEnd {}
 }

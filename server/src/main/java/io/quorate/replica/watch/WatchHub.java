@@ -183,10 +183,7 @@ public final class WatchHub {
         isQuarantined = false;
     }
 
-    /**
-     * Queues the waiting watches of deleted keyspaces, so that the next round of deliveries ends
-     * them.
-     */
+    /** Queues the waiting watches of deleted keyspaces, so that the next delivery ends them. */
     private void endDeleted() {
         for (Watcher watcher : watchers.values()) {
             boolean waits =
@@ -471,7 +468,6 @@ public final class WatchHub {
         watcher.sink.send(new WatchBatch(events, watcher.next.revision() - 1, term, revision));
     }
 
-    /** The size of the buffer of recent changes, in bytes. */
     long recentBytes() {
         return recent.bytes();
     }

@@ -25,10 +25,7 @@ public record WatchLimits(
         int readsMax,
         long leaderlessNanos) {
 
-    /**
-     * The defaults: up to 20,000 watches, and a few milliseconds of work on them in each event loop
-     * iteration.
-     */
+    /** Up to 20,000 watches, and a few milliseconds of work on them per event loop iteration. */
     public static WatchLimits defaults() {
         return new WatchLimits(20_000, 16 << 20, 32 << 10, 1_024, 64, 256 << 10, 1, 5_000_000_000L);
     }

@@ -20,9 +20,7 @@ public record WatchPageTask(
         int bytesMax,
         int rowsMax) {
 
-    /**
-     * Reads the page of changes, on any thread. The caller passes the result to {@code WatchHub}.
-     */
+    /** Reads the page of changes, on any thread. Pass the result to {@code WatchHub}. */
     public WatchSignal read() {
         try (view) {
             return new WatchSignal.PageRead(watches, view.changes(readers, bytesMax, rowsMax));

@@ -3,10 +3,8 @@ package io.quorate.replica.watch;
 import io.quorate.core.BudgetShare;
 
 /**
- * One group's shares of the node-wide {@link WatchLimits}.
- *
- * @param watches its share of the number of open watches
- * @param recent its share of the bytes for caching recent changes
+ * One group's shares of the node-wide {@link WatchLimits}: of the number of open watches, and of
+ * the bytes for caching recent changes.
  */
 public record WatchShares(BudgetShare watches, BudgetShare recent) {
 

@@ -13,7 +13,6 @@ public sealed interface WatchSignal {
     /** The client wants to know how far its watch is, even if there are no events. */
     record ProgressWanted(long watch) implements WatchSignal {}
 
-    /** The client closed its watch. */
     record Closed(long watch) implements WatchSignal {}
 
     /** A page of changes was read from the store for each of these watches. */
@@ -22,8 +21,6 @@ public sealed interface WatchSignal {
     /** The store was closed before the page was read. */
     record PageLost(List<Long> watches) implements WatchSignal {}
 
-    /**
-     * Continues serving the watches, because they did not all fit into one event loop iteration.
-     */
+    /** Continues serving the watches that did not fit into one event loop iteration. */
     record Resume() implements WatchSignal {}
 }

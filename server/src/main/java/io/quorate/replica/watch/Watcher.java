@@ -7,7 +7,6 @@ import io.quorate.core.state.row.ChangeId;
 /** The server's record of one watch: which changes it wants, and the next one it needs. */
 final class Watcher {
 
-    /** What the watch waits for. */
     enum WaitState {
         /** The watch is up to date, and waits for a new change. */
         FOR_CHANGES,
@@ -45,10 +44,7 @@ final class Watcher {
     /** Whether the watch's user is still authorized. */
     Access access = Access.ALLOWED;
 
-    /**
-     * The last revision to deliver. Unlimited until the watch's user loses permission to read the
-     * keys.
-     */
+    /** The last revision to deliver. Unlimited until the user loses read permission on the keys. */
     long lastRevision = Long.MAX_VALUE;
 
     /** Whether the watch is owed a message, even one without events that only reports progress. */

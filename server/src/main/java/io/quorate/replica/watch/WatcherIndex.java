@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the watches that match a change: those of one key in a hash table, and those of ranges in
- * an interval tree. So with ten thousand watches of other keys, a change costs one lookup and a few
- * comparisons.
+ * Finds the watches that match a change: single keys in a hash table, and ranges in an interval
+ * tree. With 10,000 watches of other keys, a change costs one lookup and a few comparisons.
  */
 final class WatcherIndex {
 
@@ -39,7 +38,6 @@ final class WatcherIndex {
         };
     }
 
-    /** All watches that match an event. */
     List<Watcher> matching(KeyEvent event) {
         List<Watcher> found = new ArrayList<>();
         ofAll.find(event.row(), found);

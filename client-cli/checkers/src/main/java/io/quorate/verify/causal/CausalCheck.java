@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Checks each read against each {@link Promise}. The cost is quadratic in the number of operations
- * on a key.
- */
+/** Checks each read against each {@link Promise}, in time quadratic in the operations per key. */
 public final class CausalCheck {
 
     /** The most anomalies to report for one promise. */

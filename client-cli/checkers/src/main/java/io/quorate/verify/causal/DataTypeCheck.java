@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class DataTypeCheck {
 
-    /** How many different increments a test can use on one counter. Each is a power of 4. */
+    /** How many distinct increment amounts a test can use on one counter. Each is a power of 4. */
     public static final int AMOUNTS = 31;
 
     private static final int ANOMALIES_MAX = 10;

@@ -54,10 +54,7 @@ final class Lineage {
         return gone;
     }
 
-    /**
-     * Returns a test of an earlier operation: is this read's result consistent with having seen
-     * that operation?
-     */
+    /** Returns a test of whether this read is consistent with having seen an earlier operation. */
     Predicate<Access> knownTo(Access read) {
         BitSet returned = live(read);
         BitSet explained = replaced(read);

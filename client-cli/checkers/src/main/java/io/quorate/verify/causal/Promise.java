@@ -10,10 +10,7 @@ import java.util.Locale;
 public enum Promise {
     /** A read returns only values that were put, and never both a value and its replacement. */
     EXACT_SIBLINGS,
-    /**
-     * A read reflects each earlier write whose quorum must overlap with the read's (R + W exceeds
-     * N).
-     */
+    /** A read reflects each earlier write whose quorum must overlap the read's: R + W exceeds N. */
     QUORUMS_MEET,
     /**
      * After a read from a majority of replicas has completed, every later read from at least as
@@ -24,21 +21,17 @@ public enum Promise {
     READ_YOUR_WRITES,
     /** A read reflects the earlier reads of its session. */
     MONOTONIC_READS,
-    /**
-     * After a session reads a value, its reads reflect the earlier writes of that value's writer.
-     */
+    /** Once a session reads a value, its reads reflect the earlier writes of the value's writer. */
     MONOTONIC_WRITES,
-    /**
-     * After a session reads a value, its reads reflect the earlier reads of that value's writer.
-     */
+    /** After a session reads a value, its reads reflect what that value's writer had read. */
     WRITES_FOLLOW_READS;
 
     /**
      * Whether this consistency guarantee requires {@code read} to reflect {@code other}, an
      * earlier, completed operation on the same key.
      *
-     * @param observedNanos of the puts by {@code other}'s session that the reader's session has
-     *     seen, the start time of the latest
+     * @param observedNanos when the latest put began that the reader's session has seen from the
+     *     session of {@code other}
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -28,9 +28,7 @@ final class Components {
     private final List<List<Integer>> found = new ArrayList<>();
     private int counter;
 
-    /**
-     * A stack frame that replaces one recursive call: a transaction, and its edges left to visit.
-     */
+    /** A stack frame in place of a recursive call: a transaction, and its edges left to visit. */
     private record Frame(int number, Iterator<Dependency> edges) {}
 
     private Components(Graph graph, Set<Kind> kinds) {

@@ -24,7 +24,6 @@ import java.util.TreeMap;
  */
 final class Cycles {
 
-    /** The most cycles to report for one kind of anomaly. */
     private static final int OF_A_KIND_MAX = 5;
 
     /** The most edges of one strongly connected component to try as the start of a short cycle. */

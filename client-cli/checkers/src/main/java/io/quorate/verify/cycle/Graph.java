@@ -68,10 +68,7 @@ final class Graph {
         }
     }
 
-    /**
-     * Adds a real-time dependency from each transaction to those that began after it ended. Omits
-     * the dependencies that follow by transitivity.
-     */
+    /** Links each transaction to those that began after it ended, omitting transitive edges. */
     private void addRealTime() {
         List<Integer> byEnd = new ArrayList<>();
         for (int i = 0; i < size(); i++) if (operation(i).isOk()) byEnd.add(i);

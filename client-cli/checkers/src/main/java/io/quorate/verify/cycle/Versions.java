@@ -101,10 +101,7 @@ final class Versions {
         add("G1b: intermediate read", why, writer.get().operation(), reader);
     }
 
-    /**
-     * Within a transaction, a read must show the earlier read of the list and the appends since
-     * then.
-     */
+    /** A transaction's read must show its earlier read of the list and its appends since then. */
     private void checkInternal(Transaction transaction) {
         Map<String, List<String>> expected = new HashMap<>();
         Map<String, List<String>> ownSoFar = new HashMap<>();

@@ -28,10 +28,8 @@ public final class Durability {
     private Durability() {}
 
     /**
-     * Checks a last scan of every replica.
-     *
-     * @param history all operations that these replicas ever received
-     * @param scans all pairs of each replica, by the replica's name
+     * Checks a last scan of all pairs of every replica, given by the replica's name. The history
+     * must hold all operations that these replicas ever received.
      */
     public static Verdict check(History history, SortedMap<String, List<Response.Pair>> scans) {
         Durability check = new Durability();

@@ -55,10 +55,8 @@ public final class Linearizability {
     }
 
     /**
-     * Checks key by key.
-     *
-     * @param stepsMax how many operations may be tried on one key; beyond, the verdict is {@link
-     *     Verdict.Undecided}
+     * Checks key by key. If one key needs more than {@code stepsMax} operations to be tried, the
+     * verdict is {@link Verdict.Undecided}.
      */
     public static Verdict check(History history, Models models, long stepsMax) {
         Verdict verdict = new Verdict.Holds(0);
@@ -97,10 +95,9 @@ public final class Linearizability {
     }
 
     /**
-     * Checks one key, including the part of each range or transaction that concerns it.
-     *
-     * @param narrowed shortens an operation's interval between call and response, if more is known
-     *     about when it took effect
+     * Checks one key, including the part of each range or transaction that concerns it. {@code
+     * narrowed} shortens an operation's interval between call and response, if more is known about
+     * when it took effect.
      */
     public static Verdict check(History history, String key, UnaryOperator<Operation> narrowed) {
         List<Operation> operations = Keys.split(history).getOrDefault(key, List.of());

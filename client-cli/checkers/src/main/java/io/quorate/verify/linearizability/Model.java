@@ -7,9 +7,7 @@ import java.util.Optional;
 
 /**
  * The sequential specification of one object: how each operation changes its state, and which
- * responses are possible there.
- *
- * @param <S> the state; immutable, with equality by value
+ * responses are possible there. The state {@code S} is immutable, with equality by value.
  */
 public interface Model<S> {
 
@@ -17,10 +15,8 @@ public interface Model<S> {
     S initial();
 
     /**
-     * The state after an operation whose outcome is ok or unknown. An operation with an unknown
-     * outcome is assumed to take effect here, with any response.
-     *
-     * @return empty if the operation cannot have this response in this state
+     * The state after an operation; empty if it cannot have this response in this state. The
+     * outcome is ok or unknown; an unknown one is assumed to take effect here, with any response.
      */
     Optional<S> step(S state, Operation operation);
 

@@ -28,8 +28,7 @@ record Problem(List<Operation> bound, List<Operation> open) {
             else if (operation.mayHaveWritten()) open.add(operation);
         }
         if (!open.isEmpty() && model.isUnseenWithoutTrace(operations)) {
-            // For each written value that appears in no response, count the operations that write
-            // it.
+            // For each written value that no response shows, count the operations that write it.
             Map<String, Integer> writers = new HashMap<>();
             for (Operation operation : operations)
                 model.mark(operation).ifPresent(mark -> writers.merge(mark, 1, Integer::sum));

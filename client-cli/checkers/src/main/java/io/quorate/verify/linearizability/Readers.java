@@ -35,10 +35,7 @@ final class Readers<S> {
         return numbers.computeIfAbsent(name, _ -> numbers.size());
     }
 
-    /**
-     * Counts a completed operation as not linearized yet: at the start, or when the search
-     * backtracks.
-     */
+    /** Counts a completed operation as not yet linearized: at the start, or on backtracking. */
     void waits(int operation) {
         if (needs[operation] != NONE) left[needs[operation]]++;
     }

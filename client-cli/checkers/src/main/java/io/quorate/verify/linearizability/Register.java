@@ -35,11 +35,7 @@ public final class Register implements Model<Cell> {
         this.revisions = revisions;
     }
 
-    /**
-     * A register that compares only values. It cannot check a condition on a revision.
-     *
-     * @param operations all operations on the key
-     */
+    /** A register that compares only values, never revisions. Takes all operations on the key. */
     public static Register ofValues(List<Operation> operations) {
         return new Register(false, writtenOnce(operations), Map.of());
     }
@@ -178,9 +174,9 @@ public final class Register implements Model<Cell> {
     }
 
     /**
-     * Whether a write whose value nobody read cannot have shown in any other way. That holds only
-     * if all operations are gets and puts: a delete or a conditional put can reveal that an earlier
-     * write took effect, without returning its value.
+     * Whether a write whose value nobody read has left no other trace. That holds only if all
+     * operations are gets and puts: a delete or a conditional put can reveal that an earlier write
+     * took effect, without returning its value.
      */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {

@@ -132,10 +132,7 @@ final class Search<S> {
         return event % 2 == 1;
     }
 
-    /**
-     * For each operation with an unknown outcome, the index of the previous one with an equal
-     * request; -1 if there is none.
-     */
+    /** For each operation of unknown outcome, the index of the previous equal request, or -1. */
     private static int[] twins(List<Operation> open) {
         Map<Object, Integer> last = new HashMap<>();
         int[] twins = new int[open.size()];
@@ -222,9 +219,7 @@ final class Search<S> {
         return false;
     }
 
-    /**
-     * The state after one more operation; empty if the model rejects it or the branch is pruned.
-     */
+    /** The state after one more operation; empty if the model rejects it or it is pruned. */
     private Optional<S> stepped(int next) {
         steps++;
         Optional<S> after = model.step(state, operation(next));

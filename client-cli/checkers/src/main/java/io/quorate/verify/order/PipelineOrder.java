@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks that each operation of a pipeline takes effect after the writes that were called before
- * it. Each pipeline has one key of its own. A write with an unknown outcome may take effect at any
- * time.
+ * Checks that each operation of a pipeline takes effect after the writes called before it. Each
+ * pipeline has its own key. A write with an unknown outcome may take effect at any time.
  */
 public final class PipelineOrder {
 

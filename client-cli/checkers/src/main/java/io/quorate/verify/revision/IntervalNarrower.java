@@ -70,10 +70,7 @@ final class IntervalNarrower {
                 outcome);
     }
 
-    /**
-     * The operation's outcome. A put with an unknown outcome counts as successful if a read has
-     * revealed its revision.
-     */
+    /** The outcome. An unknown put counts as successful if a read has revealed its revision. */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);
         boolean isPut = operation.invocation() instanceof Invocation.Put;

@@ -185,10 +185,7 @@ final class Replay {
         return unknown.invoked() < operation.completed() && placement.isFreeBetween(after, upTo);
     }
 
-    /**
-     * Applies the appends whose outcome is unknown, if reads of the list show that they came before
-     * this step.
-     */
+    /** Applies the unknown-outcome appends that reads of the list show to precede this step. */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {
         String key = step.onlyKey().orElse("");
@@ -215,10 +212,7 @@ final class Replay {
     /** A possible state of a key, and the writes with an unknown outcome that produce it. */
     private record Reached(Optional<Response.Found> row, List<Operation> used) {}
 
-    /**
-     * Tries to explain a response by applying as few writes with an unknown outcome as possible
-     * right before it.
-     */
+    /** Tries to explain a response by applying the fewest unknown-outcome writes just before it. */
     private boolean isExplainedByUnknowns(
             Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Range range && response instanceof Response.Pairs pairs) {

@@ -38,10 +38,8 @@ final class Rows {
     }
 
     /**
-     * Whether a correct store with these rows could give this response to the step.
-     *
-     * @param low the least that increments with an unknown outcome may have added to the counter
-     * @param high the most that they may have added
+     * Whether a correct store with these rows could give this response to the step. Increments with
+     * an unknown outcome may have added between {@code low} and {@code high} to the counter.
      */
     boolean explains(Invocation step, Response response, long low, long high) {
         return switch (step) {

@@ -48,10 +48,7 @@ public final class SessionGuarantees {
             return other.get().revision() > one.get().revision() ? other : one;
         }
 
-        /**
-         * The session's latest write or its latest read, whichever of the two the given guarantee
-         * is about.
-         */
+        /** The session's latest write or latest read, whichever the guarantee is about. */
         Optional<Operation> floor(Guarantee guarantee) {
             return switch (guarantee) {
                 case READ_YOUR_WRITES, MONOTONIC_WRITES -> written;
@@ -69,10 +66,7 @@ public final class SessionGuarantees {
         this.promises = promises;
     }
 
-    /**
-     * Checks the given guarantees for all operations, whatever consistency level the reads
-     * requested.
-     */
+    /** Checks these guarantees for all operations, regardless of the reads' consistency level. */
     public static Verdict check(History history, Set<Guarantee> guarantees) {
         return check(history, List.of(), Promises.ofAll(guarantees));
     }

@@ -19,10 +19,8 @@ public sealed interface Shown {
     record Mark(long through) implements Shown {}
 
     /**
-     * A change of one key.
-     *
-     * @param value empty if the key was deleted
-     * @param previous empty if there was no earlier value, or if the watcher did not request it
+     * A change of one key. {@code value} is empty for a delete. {@code previous} is empty if there
+     * was no earlier value, or if the watcher did not request it.
      */
     record Event(String key, Optional<String> value, Optional<String> previous) {}
 }

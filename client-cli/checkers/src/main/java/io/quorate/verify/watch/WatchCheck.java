@@ -47,12 +47,7 @@ public final class WatchCheck {
         }
     }
 
-    /**
-     * Checks that every watcher received the right events.
-     *
-     * @param changes all changes that were made, in order
-     * @param watchers what each watcher received
-     */
+    /** Checks what each watcher received against all changes that were made, given in order. */
     public static Verdict check(List<Change> changes, List<Watched> watchers) {
         var check = new WatchCheck(changes);
         for (Watched watched : watchers) check.new OfOne(watched).run();

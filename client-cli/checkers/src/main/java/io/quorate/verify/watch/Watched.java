@@ -5,7 +5,6 @@ import java.util.List;
 /**
  * What one watcher requested and received, across all its streams.
  *
- * @param name the watcher's name
  * @param start the first key
  * @param end the exclusive end of the range; empty for no end
  * @param from the first revision that it requested; 0 for changes from now on
@@ -43,7 +42,6 @@ public record Watched(
         LEFT_OUT
     }
 
-    /** Copies the list. */
     public Watched {
         shown = List.copyOf(shown);
     }

@@ -25,13 +25,10 @@ final class AddressBook {
     private final String[] nodes = new String[Routing.ADDRESSES_MAX];
     private final int configured;
 
-    /**
-     * For each endpoint, the value of the logical clock {@link #mentions} when the endpoint last
-     * answered or a member named it.
-     */
+    /** The value of {@link #mentions} when each endpoint last answered or a member named it. */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /** For each endpoint, when it was added. Time is measured by the counter {@code mentions}. */
+    /** For each endpoint, the value of the logical clock {@code mentions} when it was added. */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;
@@ -49,10 +46,7 @@ final class AddressBook {
 
     private boolean usesTokens;
 
-    /**
-     * The highest epoch that a member of the client's cluster has reported. The epoch rises at each
-     * restore or disaster failover.
-     */
+    /** The highest epoch (count of restores and failovers) that a cluster member has reported. */
     private long epoch;
 
     /** The members' own client addresses, by node, as a member last reported them. */

@@ -9,10 +9,7 @@ public enum CallKind {
      * goes to the leader, and the client repeats it until it is answered.
      */
     WRITE_ONCE,
-    /**
-     * As {@link #WRITE_ONCE}, but a long poll: the server may hold the request until an event
-     * occurs.
-     */
+    /** As {@link #WRITE_ONCE}, but a long poll: the server may hold it until an event occurs. */
     WAIT,
     /** A linearizable read. Any member serves it, the leader in the fewest steps. */
     LINEARIZABLE_READ,

@@ -25,9 +25,8 @@ public final class CallMachine {
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
-     * A write is not retried in the last tenth of its timeout, and this constant caps that period.
-     * A retry that late would probably time out, and turn a definite failure into an unknown
-     * outcome.
+     * A write is not retried in the last tenth of its timeout; this constant caps that period. So
+     * late a retry would probably time out, and turn a definite failure into an unknown outcome.
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
@@ -74,11 +73,7 @@ public final class CallMachine {
     private Reason lastReason = Reason.DEADLINE_PASSED;
     private final EndpointErrors errors = new EndpointErrors();
 
-    /**
-     * Creates the state machine of a call whose endpoints the routing chooses.
-     *
-     * @param deadlineNanos by the same clock as the steps
-     */
+    /** Creates a call whose endpoints the routing chooses. The deadline uses the steps' clock. */
     public CallMachine(Routing routing, CallKind kind, long deadlineNanos) {
         this.routing = routing;
         this.kind = kind;
@@ -117,10 +112,8 @@ public final class CallMachine {
     }
 
     /**
-     * Advances the call by one event, such as a response or a timeout.
-     *
-     * @param nowNanos the driver's monotonic clock
-     * @return what the driver has to do, in this order
+     * Advances the call by one event, such as a response or a timeout, at a time on the driver's
+     * monotonic clock. Returns what the driver has to do, in order.
      */
     public List<Effect> step(long nowNanos, Input input) {
         if (input instanceof Input.Started) return started(nowNanos);
@@ -414,8 +407,7 @@ public final class CallMachine {
 
     /**
      * The call's outcome after a rejection that is not retried. An aborted transaction is certainly
-     * not done: all attempts share one exactly-once sequence number, and the cluster has recorded
-     * the abort under it.
+     * not done: the abort is recorded under the exactly-once number that all attempts share.
      */
     private Outcome finalOutcome(Input.Refused refused) {
         return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();

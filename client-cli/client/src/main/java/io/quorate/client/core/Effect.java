@@ -3,13 +3,10 @@ package io.quorate.client.core;
 /** An action that a call's state machine asks the surrounding I/O code to perform. */
 public sealed interface Effect {
 
-    /**
-     * Send the request to this endpoint. Exactly one of Answered, Refused, Broken and NotSignedIn
-     * must follow.
-     */
+    /** Send the request. Exactly one of Answered, Refused, Broken and NotSignedIn must follow. */
     record Send(Endpoint to) implements Effect {}
 
-    /** End the current attempt. The driver still reports how it ended. */
+    /** End the current attempt. The client's I/O code still reports how it ended. */
     record Abandon() implements Effect {}
 
     /** Nothing to do before {@link CallMachine#dueNanos()} or {@link Input.LeaderFound}. */

@@ -4,9 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/**
- * The last error of each endpoint that a call or watch has tried, for the message of its failure.
- */
+/** The last error of each endpoint that a call or watch has tried, for its failure message. */
 final class EndpointErrors {
 
     private Map<String, String> last = Map.of();

@@ -6,7 +6,6 @@ import java.util.Optional;
  * The failure of a call.
  *
  * @param outcome whether the operation took effect
- * @param reason why it failed
  * @param message human-readable details, in one line
  * @param leader the leader that the client last heard of
  * @param receipt if the operation was done: a revision that contains it

@@ -35,18 +35,10 @@ public record Floors(
     /** The most quorum keyspaces that one session can track. */
     public static final int VECTORS_MAX = 16;
 
-    /**
-     * The value for a new session. It has read and written nothing, so it needs no minimum
-     * revision.
-     */
+    /** For a new session, which has read and written nothing and so needs no minimum revision. */
     public static final Floors NONE = new Floors(0, 0, new TreeMap<>(), new TreeMap<>());
 
-    /**
-     * The floors in one group.
-     *
-     * @param read the highest revision that a read showed; 0 before the first
-     * @param write the highest revision that a write made; 0 before the first
-     */
+    /** The highest revisions that a read showed and a write made in one group; 0 if none yet. */
     public record Floor(long read, long write) {
 
         static final Floor NONE = new Floor(0, 0);
@@ -95,10 +87,7 @@ public record Floors(
         }
     }
 
-    /**
-     * Creates the floors (minimum revisions for reads) of a session that has used no quorum
-     * keyspace.
-     */
+    /** Creates the floors (minimum revisions for reads) of a session without quorum keyspaces. */
     public Floors(
             long clusterId,
             long epoch,

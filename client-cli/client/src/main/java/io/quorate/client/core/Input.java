@@ -8,20 +8,15 @@ public sealed interface Input {
     /** The caller has made the call. The first input, and it comes once. */
     record Started() implements Input {}
 
-    /**
-     * The asked endpoint has answered.
-     *
-     * @param node the id of the member that answered
-     */
+    /** The asked endpoint has answered, as the member with the id {@code node}. */
     record Answered(String node) implements Input {}
 
     /** A part of a streamed response has arrived, but nothing was passed on to the caller yet. */
     record PartArrived() implements Input {}
 
     /**
-     * The caller has received a page of a streamed response. From now on the call is retried only
-     * if its credential is rejected. Its timeout is suspended until the caller asks for the next
-     * page.
+     * The caller has received a page of a streamed response. Now the call is retried only if its
+     * credential is rejected. Its timeout is suspended until the caller asks for the next page.
      */
     record PageArrived() implements Input {}
 
@@ -45,9 +40,7 @@ public sealed interface Input {
             long clusterId)
             implements Input {
 
-        /**
-         * Creates a refusal without a cluster id or a receipt (the revision of an applied write).
-         */
+        /** A refusal without a cluster id or a receipt (the revision of an applied write). */
         public Refused(
                 Outcome outcome,
                 Reason reason,
@@ -58,11 +51,7 @@ public sealed interface Input {
         }
     }
 
-    /**
-     * The driver has not begun the attempt, because the client is not signed in.
-     *
-     * @param why why the client has no token yet
-     */
+    /** The driver has not begun the attempt, because the client has no sign-in token yet. */
     record NotSignedIn(Failure why) implements Input {}
 
     /** The attempt has ended without a response, perhaps because of {@link Effect.Abandon}. */

@@ -1,10 +1,8 @@
 package io.quorate.client.core;
 
 /**
- * Which member leads, as the server last reported it.
- *
- * @param node the member's id; empty if unknown
- * @param address host:port of its client listener; empty if unknown
+ * Which member leads, as the server last reported it: its id, and the host:port of its client
+ * listener. Each is empty if unknown.
  */
 public record LeaderHint(String node, String address) {
 

@@ -44,7 +44,7 @@ public final class Piped<O> {
         this.lastSendNanos = deadlineNanos - CallMachine.noRetryNanos(deadlineNanos - nowNanos);
     }
 
-    /** The driver's object for this operation. */
+    /** The object by which the client's I/O code tracks this operation. */
     public O operation() {
         return operation;
     }
@@ -64,9 +64,7 @@ public final class Piped<O> {
         return ++credentialRefusals;
     }
 
-    /**
-     * Whether it is too late to repeat this write, because a response could hardly come in time.
-     */
+    /** Whether it is too late to repeat this write, as a response could hardly come in time. */
     boolean isTooLate(long nowNanos) {
         boolean isLastMoment = wasRejected && kind == CallKind.WRITE && nowNanos >= lastSendNanos;
         return isLastMoment || nowNanos >= deadlineNanos;

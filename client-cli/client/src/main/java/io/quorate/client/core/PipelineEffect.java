@@ -2,11 +2,7 @@ package io.quorate.client.core;
 
 import java.util.List;
 
-/**
- * What a pipeline asks its driver to do.
- *
- * @param <O> an operation
- */
+/** What a pipeline asks its driver to do. {@code O} is the type of an operation. */
 public sealed interface PipelineEffect<O> {
 
     /** Open a stream to this endpoint. Exactly one of Ended and Broken must follow at its end. */
@@ -24,9 +20,7 @@ public sealed interface PipelineEffect<O> {
     /** Send nothing more on the stream. The server ends it after its last response. */
     record Finish<O>() implements PipelineEffect<O> {}
 
-    /**
-     * Tells the driver to abort the stream. The driver must still report when the stream has ended.
-     */
+    /** Tells the driver to abort the stream. The driver must still report the stream's end. */
     record Abandon<O>() implements PipelineEffect<O> {}
 
     /** Do nothing until a leader is found or the time {@link PipelineMachine#dueNanos()} comes. */

@@ -1,26 +1,15 @@
 package io.quorate.client.core;
 
-/**
- * An input to the state machine of a pipeline.
- *
- * @param <O> an operation
- */
+/** An input to the state machine of a pipeline whose operations have the type {@code O}. */
 public sealed interface PipelineInput<O> {
 
     /** The caller has submitted an operation, to take effect after all earlier ones. */
     record Submitted<O>(Piped<O> operation) implements PipelineInput<O> {}
 
-    /**
-     * The stream can take a batch. The machine answers with at most one {@link
-     * PipelineEffect.Send}.
-     */
+    /** The stream can take a batch. The answer is at most one {@link PipelineEffect.Send}. */
     record Writable<O>() implements PipelineInput<O> {}
 
-    /**
-     * The next result of the stream: its operation is done.
-     *
-     * @param node the id of the member that answered
-     */
+    /** The next result of the stream, from the member {@code node}: its operation is done. */
     record Answered<O>(String node) implements PipelineInput<O> {}
 
     /** The next result of the stream: its operation failed. */
@@ -29,11 +18,7 @@ public sealed interface PipelineInput<O> {
     /** The server ended the stream. The operations that got no result did not take effect. */
     record Ended<O>(Input.Refused why) implements PipelineInput<O> {}
 
-    /**
-     * The driver has not begun the stream, because the client is not signed in.
-     *
-     * @param why why the client has no token yet
-     */
+    /** The driver has not begun the stream, because the client has no sign-in token yet. */
     record NotSignedIn<O>(Failure why) implements PipelineInput<O> {}
 
     /** The stream is broken, perhaps because of {@link PipelineEffect.Abandon}. */

@@ -77,11 +77,7 @@ public final class PipelineMachine<O> {
     private Reason lastReason = Reason.DEADLINE_PASSED;
     private long memberFoundNanos = Long.MIN_VALUE;
 
-    /**
-     * Creates a pipeline that has not opened a stream yet.
-     *
-     * @param kind the kind of call, which decides the member that its streams go to
-     */
+    /** Creates a pipeline without a stream yet. The call kind decides which member it will use. */
     public PipelineMachine(Routing routing, CallKind kind) {
         this.routing = routing;
         this.kind = kind;
@@ -113,10 +109,8 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * Advances the pipeline by one event, such as a new operation, a result or a timeout.
-     *
-     * @param nowNanos the driver's monotonic clock
-     * @return what the driver has to do, in this order
+     * Advances the pipeline by one event, such as a new operation, a result or a timeout. Returns
+     * what the driver has to do, in order. {@code nowNanos} is on the driver's monotonic clock.
      */
     public List<PipelineEffect<O>> step(long nowNanos, PipelineInput<O> input) {
         if (input instanceof PipelineInput.Submitted<O> submitted) {

@@ -15,10 +15,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Routing {
 
-    /**
-     * The most addresses of one client. A call tracks the addresses it has tried as bits of one
-     * {@code long}.
-     */
+    /** The most addresses of a client. A call tracks those it tried as bits of a {@code long}. */
     public static final int ADDRESSES_MAX = 64;
 
     /** The first pause of a call after every endpoint has refused it, before jitter. */
@@ -27,10 +24,7 @@ public final class Routing {
     /** The longest backoff before a call is retried, as long as few calls are backing off. */
     public static final long PAUSE_MAX_NANOS = 50_000_000L;
 
-    /**
-     * The longest backoff before a retry while many calls are backing off. The backoff ends early
-     * when another call succeeds.
-     */
+    /** The longest backoff while many calls back off. It ends early when another call succeeds. */
     public static final long PAUSE_CROWDED_MAX_NANOS = 200_000_000L;
 
     /**
@@ -61,10 +55,7 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
-    /**
-     * After the client fails over to another endpoint, it waits this long before it tries the first
-     * configured (nearest) one again.
-     */
+    /** How long after a failover the client retries the first configured (nearest) endpoint. */
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
@@ -93,10 +84,7 @@ public final class Routing {
     /** A bit for each endpoint that failed to serve its last request for this group. */
     private long avoided;
 
-    /**
-     * When to undo a failover next, so that calls prefer the first configured endpoint again. Empty
-     * before the first call.
-     */
+    /** When calls next return to the first configured endpoint; empty before the first call. */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
     /**
@@ -119,19 +107,14 @@ public final class Routing {
     /** The leader that this client cannot reach, so that members forward calls to it; or none. */
     private LeaderHint unreachable = LeaderHint.NONE;
 
-    /**
-     * Until this time, calls reach the leader through other members. Then it is tried directly
-     * again.
-     */
+    /** Until this time, calls reach the leader through other members instead of directly. */
     private long forwardedUntilNanos;
 
     private long forwardingNanos = FORWARDING_NANOS_FIRST;
 
     private int waiting;
 
-    /**
-     * Since when members have known no leader; empty if a call that needs one was answered since.
-     */
+    /** When members began to report no leader; empty once a call that needs a leader succeeds. */
     private OptionalLong leaderlessNanos = OptionalLong.empty();
 
     /**
@@ -142,10 +125,7 @@ public final class Routing {
         this(addresses, random, successor -> {});
     }
 
-    /**
-     * @param succeeded called with the new leader whenever a different member starts answering
-     *     writes
-     */
+    /** Passes the new leader to {@code succeeded} when another member starts answering writes. */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
         this(new AddressBook(addresses), random, succeeded);
     }
@@ -277,10 +257,7 @@ public final class Routing {
         book.met(itsCluster, epoch);
     }
 
-    /**
-     * The highest epoch that the client has seen. The epoch rises at each restore or disaster
-     * failover.
-     */
+    /** The highest epoch seen. The epoch rises at each restore or disaster failover. */
     public long epoch() {
         return book.epoch();
     }
@@ -424,10 +401,7 @@ public final class Routing {
         return !unreachable.node().isEmpty() && nowNanos - forwardedUntilNanos < 0;
     }
 
-    /**
-     * Records that a write succeeded, so the member that answered is the leader. The asked endpoint
-     * may have forwarded the write to it.
-     */
+    /** Records that the member that answered a write leads. {@code asked} may have forwarded it. */
     void writeAnswered(Endpoint asked, long askedNanos, String node) {
         leaderlessNanos = OptionalLong.empty();
         if (!node.equals(unreachable.node())) unreachable = LeaderHint.NONE;
@@ -489,10 +463,7 @@ public final class Routing {
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
-    /**
-     * Periodically switches back to the first configured endpoint, if calls have failed over to
-     * another.
-     */
+    /** Periodically switches back to the first configured endpoint after a failover. */
     void returnIfDue(long nowNanos) {
         if (nextReturnNanos.isPresent()) {
             if (nowNanos - nextReturnNanos.getAsLong() < 0) return;

@@ -1,12 +1,9 @@
 package io.quorate.client.core;
 
 /**
- * The renewal schedule of a client's registration for exactly-once writes. The client renews
- * several times within the time to live, until the cluster answers that it does not know the
- * client.
- *
- * @param client the client's id
- * @param ttlNanos how long the cluster keeps the registration after it last heard from the client
+ * The renewal schedule of a client's registration for exactly-once writes. The cluster keeps the
+ * registration for {@code ttlNanos} after it last heard from the client. The client renews several
+ * times within that time, until the cluster answers that it does not know the client.
  */
 public record Tenure(long client, long ttlNanos) {
 
@@ -21,9 +18,7 @@ public record Tenure(long client, long ttlNanos) {
         return ttlNanos / RENEWALS_PER_TTL;
     }
 
-    /**
-     * The timeout of one attempt to renew the client's registration. The client then tries again.
-     */
+    /** The timeout of one attempt to renew the client's registration, before it tries again. */
     public long patienceNanos() {
         return ttlNanos / RENEWALS_PER_TTL;
     }
@@ -33,10 +28,7 @@ public record Tenure(long client, long ttlNanos) {
         return ttlNanos / RETRIES_PER_TTL;
     }
 
-    /**
-     * Whether a keep-alive that failed for this reason means that the cluster has dropped the
-     * client's registration for exactly-once writes.
-     */
+    /** Whether this keep-alive failure means the client's exactly-once registration is gone. */
     public static boolean isOver(Reason why) {
         return why == Reason.CLIENT_UNKNOWN;
     }

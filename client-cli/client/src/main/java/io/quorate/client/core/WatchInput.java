@@ -2,11 +2,7 @@ package io.quorate.client.core;
 
 import java.util.List;
 
-/**
- * An input to the state machine of a watch.
- *
- * @param <E> an event
- */
+/** An input to the state machine of a watch whose events have the type {@code E}. */
 public sealed interface WatchInput<E> {
 
     /** A change of a key, with the revision at which it happened. */
@@ -15,17 +11,12 @@ public sealed interface WatchInput<E> {
     /** The caller has begun the watch. The first input, and it comes once. */
     record Started<E>() implements WatchInput<E> {}
 
-    /**
-     * A response has arrived.
-     *
-     * @param through the revision up to which all events have now been sent
-     */
+    /** A response has arrived. All events up to revision {@code through} have now been sent. */
     record Arrived<E>(List<Dated<E>> events, long through) implements WatchInput<E> {}
 
     /**
-     * The endpoint has refused or ended the watch with an error of Quorate's API.
-     *
-     * @param clusterId the endpoint's cluster; 0 if it did not name one
+     * The endpoint has refused or ended the watch with an error of Quorate's API. {@code clusterId}
+     * is 0 if the endpoint did not name its cluster.
      */
     record Refused<E>(Reason reason, String message, long clusterId) implements WatchInput<E> {
 
@@ -35,11 +26,7 @@ public sealed interface WatchInput<E> {
         }
     }
 
-    /**
-     * The driver has not begun the stream, because the client is not signed in.
-     *
-     * @param why why the client has no token yet
-     */
+    /** The driver has not begun the stream, because the client has no sign-in token yet. */
     record NotSignedIn<E>(Failure why) implements WatchInput<E> {}
 
     /** The stream has ended in another way, perhaps because of {@link WatchEffect.Abandon}. */

@@ -31,10 +31,7 @@ public final class WatchMachine<E> {
     /** The first pause after every endpoint has refused the watch, before jitter. */
     private static final long PAUSE_FIRST_NANOS = 20_000_000L;
 
-    /**
-     * The longest backoff before a watch reconnects. It is long because many watches may be
-     * reconnecting at once.
-     */
+    /** The longest backoff before a watch reconnects. Long, as many may reconnect at once. */
     private static final long PAUSE_MAX_NANOS = 2_000_000_000L;
 
     /** The longest pause while the client signs in, before jitter. */
@@ -106,10 +103,8 @@ public final class WatchMachine<E> {
     }
 
     /**
-     * Advances the watch by one event, such as a response or a timeout.
-     *
-     * @param nowNanos the driver's monotonic clock
-     * @return what the driver has to do, in this order
+     * Advances the watch by one event, such as a response or a timeout. Returns what the driver has
+     * to do, in order. {@code nowNanos} is on the driver's monotonic clock.
      */
     public List<WatchEffect<E>> step(long nowNanos, WatchInput<E> input) {
         if (input instanceof WatchInput.Started) return openNext(nowNanos);

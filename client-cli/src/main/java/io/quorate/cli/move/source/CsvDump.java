@@ -152,8 +152,7 @@ final class CsvDump {
         int at = columns.indexOf("ttl_ms");
         String millis = at < 0 || at >= cells.size() ? "" : cells.get(at).strip();
         if (millis.isEmpty()) return KeyTtl.ENDLESS;
-        // Refuse thousands and decimal separators: 30.000 is 30 in one country, and 30000 in
-        // another.
+        // Refuse separators: 30.000 is 30 in one country, and 30000 in another.
         if (!millis.matches("\\d{1,18}(\\.0)?")) {
             throw wrong("ttl_ms is not a whole number of 0 or more, without separators");
         }

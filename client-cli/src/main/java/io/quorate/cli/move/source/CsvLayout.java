@@ -5,20 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Where a table has its header, and what separates its cells.
- *
- * @param headerLine counted from 1; 0 if the table has no header
- */
+/** A table's cell separator, and its header's line, counted from 1; 0 if it has no header. */
 record CsvLayout(char separator, int headerLine) {
 
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
-    /**
-     * Looks for the header. A table may lack one only if --format is csv or tsv.
-     *
-     * @param head the beginning of the text
-     */
+    /** Looks for the header at the start of the text. Only --format csv or tsv may lack one. */
     static Optional<CsvLayout> of(String head, DumpFormat format) {
         List<String> lines = head.lines().toList();
         for (int i = 0; i < lines.size(); i++) {

@@ -50,11 +50,7 @@ public final class DumpFile implements Source {
         this.format = format;
     }
 
-    /**
-     * Opens a file or a named pipe.
-     *
-     * @param temporary the directory for the copy of a pipe
-     */
+    /** Opens a file or a named pipe. A pipe is copied into the directory {@code temporary}. */
     public static DumpFile of(Path path, DumpFormat format, Path temporary) throws IOException {
         if (Files.notExists(path)) throw new MoveException(Why.NO_FILE, "there is no file " + path);
         if (Files.isRegularFile(path)) {
@@ -150,8 +146,7 @@ public final class DumpFile implements Source {
 
     private List<String> parse(JsonParser json, Entry.Sink sink) throws IOException {
         try {
-            // Refuse empty input: the program that wrote the dump must have failed, since even the
-            // dump of an empty store has some content.
+            // Even an empty store's dump has content, so empty input means that the dump failed.
             if (json.nextToken() == null) throw invalid(" is empty");
             if (format != DumpFormat.REDIS) {
                 var dump = new ObjectDump(json, format, sink);

@@ -34,10 +34,8 @@ public final class EtcdSource implements Source {
     private int pageKeys = PAGE_KEYS_FIRST;
 
     /**
-     * Creates the source. It connects to etcd only with its first request.
-     *
-     * @param prefix the prefix of the keys to copy; etcd's user may not be allowed to read others
-     * @param timeout the timeout of each request
+     * Connects to etcd only with the first request; the timeout applies to each. Copies only the
+     * keys with the prefix, since etcd's user may not be allowed to read others.
      */
     public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {
         this.address = access.address();

@@ -64,7 +64,6 @@ public final class JsonFields {
         return texts.containsKey(name);
     }
 
-    /** Whether a field is present and has the value true. */
     public boolean isTrue(String name) throws JsonParseException {
         return has(name) && text(name).equals("true");
     }

@@ -11,11 +11,8 @@ import java.util.function.BooleanSupplier;
 public interface Source extends Closeable {
 
     /**
-     * An import's progress.
-     *
-     * @param revision the revision that it reads; 0 if the source has none
-     * @param entries how many entries it has processed
-     * @param lastKey the key of the last of them
+     * An import's progress: the revision that it reads (0 if the source has none), how many entries
+     * it has processed, and the key of the last one.
      */
     record Position(long revision, long entries, Bytes lastKey) {}
 
@@ -33,9 +30,6 @@ public interface Source extends Closeable {
     /** Validates the source as far as possible, before the import stores its first key. */
     Checked check(BooleanSupplier isInterrupted) throws IOException;
 
-    /**
-     * Passes the keys that have the prefix to the sink, resuming after the given position. Returns
-     * any warnings.
-     */
+    /** Passes the prefix's keys to the sink, resuming after the position. Returns any warnings. */
     List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException;
 }

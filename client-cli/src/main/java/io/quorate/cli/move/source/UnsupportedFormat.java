@@ -38,9 +38,8 @@ enum UnsupportedFormat {
     }
 
     /**
-     * Names a file's format and advises what to do; empty if it is none of these formats.
-     *
-     * @param head the file's first bytes, one character for each
+     * Names a file's format and advises what to do; empty if it is none of these formats. {@code
+     * head} has the file's first bytes, one character for each.
      */
     static Optional<String> describe(String head) {
         return Arrays.stream(values())

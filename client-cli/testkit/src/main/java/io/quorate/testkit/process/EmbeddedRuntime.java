@@ -22,10 +22,6 @@ public interface EmbeddedRuntime {
      */
     NodeRunner node(String id, String httpAddress, Path log);
 
-    /**
-     * Runs a command of {@code kvctl}.
-     *
-     * @throws IllegalStateException if it fails, with its output
-     */
+    /** Runs a kvctl command. If it fails, throws {@code IllegalStateException} with its output. */
     void kvctl(List<String> arguments);
 }

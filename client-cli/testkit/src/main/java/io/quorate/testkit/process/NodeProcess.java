@@ -16,10 +16,7 @@ public final class NodeProcess extends NodeRunner {
 
     private Optional<Process> process = Optional.empty();
 
-    /**
-     * Creates a runner without starting the process. For the parameters, see {@link
-     * NodeRunner#NodeRunner}.
-     */
+    /** Does not start the process. For the parameters, see {@link NodeRunner#NodeRunner}. */
     public NodeProcess(String id, String httpAddress, Path log) {
         super(id, httpAddress, log);
     }

@@ -17,9 +17,7 @@ public final class Orphans {
 
     /**
      * Starts a shell that runs commands when this JVM ends, or as soon as the caller closes the
-     * shell's standard input.
-     *
-     * @param argument passed to the commands as {@code $1}
+     * shell's standard input. The commands get {@code argument} as {@code $1}.
      */
     public static Process atTheEnd(String commands, String argument) {
         // The shell blocks in 'read' until this JVM exits and so closes the shell's input. The trap

@@ -5,9 +5,7 @@ import io.quorate.core.causal.Ring;
 
 import java.util.List;
 
-/**
- * News of the cluster, which a node passes to a quorum keyspace at startup and after each change.
- */
+/** Cluster news that a node passes to a quorum keyspace at startup and after each change. */
 public sealed interface ClusterUpdate {
 
     /** The replica set in the keyspace directory. Ignored if a newer version is known. */

@@ -6,17 +6,13 @@ import io.quorate.core.causal.Row;
 
 /**
  * A hint for hinted handoff: a row with its full context, which a member outside the ring stores
- * for an unreachable replica.
- *
- * @param storedMillis when it was stored, by that member's wall clock
+ * for an unreachable replica. {@code storedMillis} is by that member's wall clock.
  */
 public record Hint(Id id, Bytes key, Row row, long storedMillis) {
 
     /**
-     * Identifies a hint.
-     *
-     * @param seat the position in the replica set of the replica that missed the write
-     * @param dot the id of that write
+     * Identifies a hint by the id of a write, and the position in the replica set of the replica
+     * that missed it.
      */
     public record Id(int seat, Dot dot) {
 

@@ -96,9 +96,7 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return !floor.isEmpty() && floor.intersects(lost(floor));
     }
 
-    /**
-     * Whether this version vector has few enough ranges of write ids for the decoder to accept it.
-     */
+    /** Whether this version vector has few enough ranges of write ids to be decoded. */
     public boolean fits() {
         int runs = seen.runCount() + listed.runCount() + pruned.runCount() + strays.runCount();
         return runs + closed.runCount() <= RowCodec.RUNS_MAX;

@@ -19,6 +19,5 @@ public sealed interface RingEffect {
     /** Propose a change of the ring to the keyspace directory. */
     record Propose(RingChange change) implements RingEffect {}
 
-    /** Write a line to the operator's log. */
     record Log(String text) implements RingEffect {}
 }

@@ -7,10 +7,8 @@ import io.quorate.core.clock.ClockReading;
 public sealed interface RingInput {
 
     /**
-     * The first input of each event loop iteration.
-     *
-     * @param waitedNanos how long the iteration's requests and messages may have been queued at
-     *     this member
+     * The first input of each event loop iteration. {@code waitedNanos} is how long the iteration's
+     * requests and messages may have been queued at this member.
      */
     record TurnBegins(ClockReading time, long waitedNanos) implements RingInput {}
 
@@ -26,13 +24,9 @@ public sealed interface RingInput {
     /** A peer has closed its connection, or is suspected. */
     record PeerSuspected(NodeId peer) implements RingInput {}
 
-    /**
-     * The oldest pending {@link RingEffect.Persist} is fsynced, and now visible in the {@link
-     * RowStore}.
-     */
+    /** The oldest pending {@link RingEffect.Persist} is fsynced and visible in {@link RowStore}. */
     record Persisted() implements RingInput {}
 
-    /** Reports whether the write-ahead log has free space. */
     record JournalSpace(boolean hasSpace) implements RingInput {}
 
     record DiskStall(boolean isStalled) implements RingInput {}

@@ -109,10 +109,7 @@ public sealed interface RingMessage {
     /** Requests rows for a read whose session must see the writes in {@code requiredDots}. */
     record Fetch(long id, ScanRange span, DotSet requiredDots) implements Fenced {}
 
-    /**
-     * The response to a fetch. {@code lost} lists the writes that vanished with a disk, so that no
-     * replica has them.
-     */
+    /** The response to a fetch. The {@code lost} writes died with a disk; no replica has them. */
     record Fetched(long id, RowPage page, DotSet lost) implements RingMessage {}
 
     /** The refusal of a {@code Fetch}: the replica that was asked does not serve reads. */
@@ -146,7 +143,7 @@ public sealed interface RingMessage {
     /** Asks for more hints, and acknowledges those that are fsynced and may be dropped. */
     record TakeHints(List<Hint.Id> taken) implements RingMessage {}
 
-    /** A page of hints; an empty one if none are left. */
+    /** A page of writes kept for hinted handoff; an empty one if none are left. */
     record Hints(List<Hint> hints) implements RingMessage {}
 
     /** The sender's ring, which differs from the receiver's. */

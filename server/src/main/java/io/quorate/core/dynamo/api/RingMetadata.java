@@ -13,10 +13,7 @@ public record RingMetadata(
     /** Whether this replica's rows are complete, incomplete or corrupt. */
     public sealed interface DataState {
 
-        /**
-         * The replica has joined the replica set at position {@code seat}, and has every write that
-         * it must have.
-         */
+        /** The replica has joined at position {@code seat}, and has every write that it needs. */
         record Joined(int seat) implements DataState {}
 
         /** The rows are intact, but may lack acknowledged writes. */

@@ -34,9 +34,8 @@ public sealed interface RingReply {
             List<NodeId> hints) {}
 
     /**
-     * The write succeeded: W copies are on disk.
-     *
-     * @param sum a counter's new value, as far as the coordinator knows
+     * The write succeeded: W copies are on disk. {@code sum} is a counter's new value, as far as
+     * the coordinator knows.
      */
     record Done(Receipt receipt, RingSession session, OptionalLong sum) implements WriteReply {}
 
@@ -88,18 +87,12 @@ public sealed interface RingReply {
     record Item(Bytes key, List<Sibling> values, Bytes context, Row row, long readMillis) {}
 
     /**
-     * A read repair: a replica was stale, and was sent the merged row.
-     *
-     * @param lacked the writes that it had not seen
-     * @param outdated the superseded values that it still had
+     * A read repair: a stale replica was sent the merged row. It had not seen the writes in {@code
+     * lacked}, and still had the superseded values in {@code outdated}.
      */
     record Repaired(NodeId replica, Bytes key, List<Dot> lacked, List<Dot> outdated) {}
 
-    /**
-     * The result of a read.
-     *
-     * @param next the key at which the next page of a range begins, unless this is the last
-     */
+    /** The result of a read. {@code next} is the first key of a range's next page, if any. */
     record Found(
             List<Item> items,
             Optional<Bytes> next,

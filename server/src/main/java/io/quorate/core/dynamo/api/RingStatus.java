@@ -69,7 +69,7 @@ public record RingStatus(
             NodeId node, Optional<ReplicaCondition> condition, long lacks, boolean isAhead) {}
 
     public enum Count {
-        /** Rows that reads sent to stale replicas. */
+        /** Rows that read repair has sent to stale replicas. */
         READ_REPAIRS,
         /** Rows of this replica that anti-entropy has changed. */
         ROWS_PULLED,

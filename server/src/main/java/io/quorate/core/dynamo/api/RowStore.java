@@ -40,9 +40,8 @@ public interface RowStore {
     Row row(Bytes key);
 
     /**
-     * The first page of rows in a range, labelled with the version vector {@code seen}.
-     *
-     * @throws CorruptRowException if one of the rows is corrupt
+     * The first page of rows in a range, labelled with the version vector {@code seen}. Throws
+     * {@code CorruptRowException} if a row is corrupt.
      */
     RowPage page(ScanRange span, DotSet seen);
 

@@ -5,10 +5,8 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * A key range to scan, with a limit on rows.
- *
- * @param to exclusive; empty for no end
- * @param rowsMax how many rows with a value are wanted
+ * A key range to scan, up to {@code rowsMax} rows with a value. {@code to} is exclusive; empty for
+ * no end.
  */
 public record ScanRange(Bytes from, Bytes to, int rowsMax) {
 

@@ -11,7 +11,6 @@ public sealed interface StoreEdit {
     /** Replaces a stored row. {@link Row#NONE} stands for no row. */
     record SetRow(Bytes key, Row after) implements StoreEdit {}
 
-    /** Removes a key from the index of tombstones. */
     record DropTombstone(Bytes key) implements StoreEdit {}
 
     /** Removes a row that cannot be read. */

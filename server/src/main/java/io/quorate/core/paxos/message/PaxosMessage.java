@@ -32,10 +32,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     /** A pre-vote: asks whether the receiver would promise a ballot. It changes no state. */
     record Poll(long attempt) implements PaxosMessage {}
 
-    /**
-     * The response to a {@link Poll} (a pre-vote). A new ballot must exceed the round {@code
-     * promised}.
-     */
+    /** The response to a {@link Poll} (pre-vote). A new ballot must exceed {@code promised}. */
     record PollReply(long attempt, boolean isWilling, long promised, long learned)
             implements PaxosMessage {}
 
@@ -132,10 +129,8 @@ public sealed interface PaxosMessage extends PeerMessage {
     record Want(SlotRange slots) implements PaxosMessage {}
 
     /**
-     * The response to a {@link Want}.
-     *
-     * @param values of consecutive slots, from the first wanted. Those up to {@code learned} are
-     *     chosen, and the others only accepted
+     * The response to a {@link Want}: the values of consecutive slots, from the first wanted. Those
+     * up to {@code learned} are chosen, and the others only accepted.
      */
     record Values(long learned, List<Entry> values) implements PaxosMessage {
 

@@ -19,10 +19,7 @@ public final class Synod {
         return asked.round() > promised.round() || asked.equals(promised);
     }
 
-    /**
-     * Phase 2b: an acceptor accepts unless it has promised not to. It need not have seen the
-     * ballot's phase 1.
-     */
+    /** Phase 2b: an acceptor accepts unless it promised not to, even if it missed phase 1. */
     public static boolean mayAccept(Ballot promised, Ballot asked) {
         return mayPromise(promised, asked);
     }

@@ -59,7 +59,6 @@ public final class BatchChanges implements StateTable {
         return revision;
     }
 
-    /** Advances to the next revision, and returns it. */
     public long advance() {
         return ++revision;
     }
@@ -93,9 +92,7 @@ public final class BatchChanges implements StateTable {
         rows.set(key, row);
     }
 
-    /**
-     * Removes all keys of a range. The log entry that does this must be alone in its write batch.
-     */
+    /** Removes all keys of a range. The log entry that does this must be alone in its batch. */
     public void deleteAll(StoreBatch batch, KeySpan span) {
         batch.deleteRange(ColumnFamily.LATEST, span.from(), span.to());
         cache.clear();

@@ -21,9 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The changes of one entry before they join its batch. The entry's operations see them. If the
- * entry is refused, they are dropped. All of them get the same revision, and are numbered within it
- * by an ordinal.
+ * The changes of one entry before they join its batch. The entry's operations see them, and a
+ * refusal drops them. They share one revision, and are numbered within it by an ordinal.
  */
 public final class EntryChanges {
 
@@ -39,9 +38,7 @@ public final class EntryChanges {
         /** Called when a key is put or deleted. */
         void changed(Change change);
 
-        /**
-         * Called when a row that no client can see any more is removed. This creates no revision.
-         */
+        /** Called when a row that no client can see any more is removed. Creates no revision. */
         void dropped(Bytes row, VersionRow live);
     }
 
@@ -137,7 +134,7 @@ public final class EntryChanges {
         return new Change(row, id, Optional.of(live), Optional.empty(), head, 0);
     }
 
-    /** Writes only the history rows of a delete. The key's current version stays. */
+    /** Writes only the history rows of a delete, without removing the key's current row. */
     public static void writeHistoryOfDelete(
             StoreBatch batch, Bytes row, ChangeId id, VersionRow live) {
         supersede(batch, deletion(row, id, live), live.deleted(), new LinkedHashSet<>());

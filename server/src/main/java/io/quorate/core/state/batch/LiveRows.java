@@ -39,10 +39,7 @@ final class LiveRows {
         this.cost = cost;
     }
 
-    /**
-     * Called before each log entry is applied. Forgets which key ranges the previous entry's scans
-     * found empty.
-     */
+    /** Before each log entry, forgets which key ranges the previous entry's scans found empty. */
     void begin() {
         skippedInStore.clear();
         skippedInBatch.clear();

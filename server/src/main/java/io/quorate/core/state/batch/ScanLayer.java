@@ -31,9 +31,7 @@ final class ScanLayer {
     private Optional<Iterator<Map.Entry<Bytes, VersionRow>>> rows = Optional.empty();
     private Optional<Map.Entry<Bytes, VersionRow>> lookahead = Optional.empty();
 
-    /**
-     * The key at which the search for the next row starts, or started if that row is already found.
-     */
+    /** The key where the search for the next row starts, or started if that row is found. */
     private Bytes from;
 
     /**

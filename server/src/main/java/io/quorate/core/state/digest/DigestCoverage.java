@@ -31,7 +31,7 @@ public final class DigestCoverage {
 
     private DigestCoverage() {}
 
-    /** Whether the digest covers a row of META. */
+    /** Whether the digest covers a row of META, the metadata column family. */
     static boolean covers(Bytes metaKey) {
         return !metaKey.isEmpty() && META_LETTERS.indexOf(metaKey.at(0)) >= 0;
     }
@@ -43,9 +43,7 @@ public final class DigestCoverage {
 
     /**
      * Computes the digest of a store that an older release wrote without one, from all its rows.
-     * Nothing else may write to the store at the same time.
-     *
-     * @return false if the store cannot accept the write now
+     * Nothing else may write meanwhile. Returns false if the store cannot accept the write now.
      */
     public static boolean computeIfMissing(Store store) {
         boolean isNew = store.meta(RowLayout.APPLIED_KEY).isEmpty();

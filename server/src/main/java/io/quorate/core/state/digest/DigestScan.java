@@ -25,12 +25,7 @@ public final class DigestScan implements AutoCloseable {
         this.rows = DigestCoverage.rows(view, family);
     }
 
-    /**
-     * Reads more rows.
-     *
-     * @param bytesMax about how many bytes to read
-     * @return whether there are more rows
-     */
+    /** Reads about {@code bytesMax} more bytes of rows, and returns whether any rows are left. */
     public boolean readMore(long bytesMax) {
         long began = bytes;
         while (bytes - began < bytesMax) {

@@ -21,10 +21,7 @@ import java.util.Optional;
  */
 public final class IncrementalDigest implements StateTable {
 
-    /**
-     * The cache limit. It fits the metadata rows that change often: the replicated clock's, and
-     * those of busy keyspaces.
-     */
+    /** Fits the metadata rows that change often: the replicated clock's and busy keyspaces'. */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();
@@ -83,7 +80,7 @@ public final class IncrementalDigest implements StateTable {
         return hash.of(ColumnFamily.LATEST, row, version.head(), version.tail());
     }
 
-    /** Updates the digest for a new, changed or removed row of META. */
+    /** Updates the digest for a new, changed or removed row of the metadata column family. */
     public void replaced(Bytes key, Optional<Bytes> before, Optional<Bytes> after) {
         if (before.isPresent()) pending = pending.minus(of(key, before.get()));
         if (after.isPresent()) pending = pending.plus(of(key, after.get()));

@@ -56,7 +56,7 @@ final class ChangeFeed {
 
     private long eventBytes;
 
-    /** Limits each reader's page to {@code bytesMax} bytes, which its first event may exceed. */
+    /** Limits each reader's page to {@code bytesMax} bytes. A page's first event may be larger. */
     ChangeFeed(StoreView view, List<FeedReader> readers, int bytesMax) {
         this.view = view;
         this.bytesMax = bytesMax;
@@ -68,19 +68,15 @@ final class ChangeFeed {
     }
 
     /**
-     * Reads the changes once for all readers, and returns a page for each.
-     *
-     * @param through the last revision to look at
-     * @param rowsMax how many changes to look at
+     * Reads at most {@code rowsMax} changes, up to and including revision {@code through}, once for
+     * all readers. Returns a page for each reader.
      */
     List<FeedPage> pages(long through, int rowsMax) {
         ChangeId end = scan(ChangeId.first(through + 1), rowsMax);
         return shares.stream().map(share -> share.page(end)).toList();
     }
 
-    /**
-     * Scans the change log once for all readers. Returns the id of the first change not scanned.
-     */
+    /** Scans the change log once for all readers. Returns the id of the first unscanned change. */
     private ChangeId scan(ChangeId end, int rowsMax) {
         ChangeId from =
                 shares.stream()

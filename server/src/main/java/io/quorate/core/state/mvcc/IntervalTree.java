@@ -45,11 +45,7 @@ public final class IntervalTree<T> {
     private Node<T> root;
     private long visited;
 
-    /**
-     * Adds a span.
-     *
-     * @param number a unique number, which {@link #remove} needs
-     */
+    /** Adds a span under a unique number, which {@link #remove} needs. */
     public void add(KeySpan span, long number, T value) {
         root = added(root, new Node<>(span, number, value));
     }

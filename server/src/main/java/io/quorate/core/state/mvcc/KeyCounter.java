@@ -71,10 +71,7 @@ record KeyCounter(
         return keys;
     }
 
-    /**
-     * Updates the cached key counts of subranges to the view's revision. Drops the subranges that
-     * have grown too large.
-     */
+    /** Updates subranges' cached key counts to the view's revision. Drops oversized subranges. */
     private NavigableMap<Bytes, Segment> updated(Segments known) {
         NavigableMap<Bytes, Segment> segments = new TreeMap<>(known.byStart());
         ObjIntConsumer<Bytes> grow =
@@ -90,9 +87,7 @@ record KeyCounter(
         return segments;
     }
 
-    /**
-     * Counts the keys of a range without reading values, and caches the counts of its subranges.
-     */
+    /** Counts a range's keys without reading values, and caches the counts of its subranges. */
     private long scan(KeySpan gap, NavigableMap<Bytes, Segment> segments) {
         if (gap.from().equals(gap.to())) return 0;
         long keys = 0;

@@ -11,7 +11,6 @@ import java.util.Optional;
 /**
  * A watch event: what one change did to a key.
  *
- * @param change identifies the change
  * @param row the key in its stored form, as in the column family LATEST
  * @param version the version that a put made; empty for a delete
  * @param previous the superseded version; empty if the key did not exist, or if the watch does not
@@ -24,11 +23,8 @@ public record KeyEvent(
     public static final int OVERHEAD_BYTES = 64;
 
     /**
-     * Copies a change into an event that may be kept. A copy is needed because the rows share
-     * arrays with the cache and with the entries' messages.
-     *
-     * @param before the superseded version
-     * @param after the new version; empty for a delete
+     * Copies a change into an event that may be kept, since the rows share arrays with the cache
+     * and with the entries' messages. {@code after} is empty for a delete.
      */
     public static KeyEvent copyOf(
             ChangeId change, Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {

@@ -5,11 +5,8 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.state.row.RowLayout;
 
 /**
- * One key or a range of keys in one keyspace. Spans are ordered by the keys' rows in LATEST (the
- * table of current versions), across all keyspaces.
- *
- * @param from the first row of the span
- * @param to the first row after the span
+ * One key or a range of keys in one keyspace, as rows in LATEST (the table of current versions),
+ * which orders spans across all keyspaces. {@code from} is inclusive, {@code to} exclusive.
  */
 public record KeySpan(Bytes from, Bytes to) {
 
@@ -22,17 +19,11 @@ public record KeySpan(Bytes from, Bytes to) {
         return new KeySpan(row, row.successor());
     }
 
-    /**
-     * A range.
-     *
-     * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key after the range; empty for no end
-     */
+    /** A half-open range. An empty start or end means no bound within the keyspace. */
     public static KeySpan ofRange(int keyspace, Bytes start, Bytes endOrEmpty) {
         return new KeySpan(RowLayout.begin(keyspace, start), RowLayout.end(keyspace, endOrEmpty));
     }
 
-    /** All keys of a keyspace. */
     public static KeySpan ofKeyspace(int keyspace) {
         return ofRange(keyspace, Bytes.EMPTY, Bytes.EMPTY);
     }

@@ -47,11 +47,7 @@ public record KeyValueView(
                 .map(VersionRow::decode);
     }
 
-    /**
-     * The version of a key that was live at a revision.
-     *
-     * @param at at most {@link #revision()}
-     */
+    /** The version of a key that was live at a revision, which is at most {@link #revision()}. */
     public Optional<Version> getAt(int keyspace, Bytes key, long at) {
         requireReadable(at);
         Bytes row = RowLayout.latest(keyspace, key);
@@ -61,10 +57,8 @@ public record KeyValueView(
     }
 
     /**
-     * The live keys of a range, ascending.
-     *
-     * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key after the range; empty for none
+     * The live keys from {@code start} to the exclusive end, ascending. An empty bound means that
+     * the range is open on that side.
      */
     public RangeCursor range(int keyspace, Bytes start, Bytes endOrEmpty) {
         return rangeAt(keyspace, start, endOrEmpty, revision, Selection.ALL);

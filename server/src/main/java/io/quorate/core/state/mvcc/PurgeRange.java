@@ -7,10 +7,7 @@ import io.quorate.core.store.StoreBatch;
 
 /**
  * A range of compacted changes that can be deleted, as no row of HISTORY (the index of old
- * versions) points to them.
- *
- * @param from the first change
- * @param to the change after the last one
+ * versions) points to them. It includes {@code from}, but not {@code to}.
  */
 public record PurgeRange(ChangeId from, ChangeId to) implements PurgeRows {
 

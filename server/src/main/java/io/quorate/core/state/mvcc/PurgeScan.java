@@ -30,11 +30,8 @@ public final class PurgeScan {
     private PurgeScan() {}
 
     /**
-     * Finds the next rows to remove.
-     *
-     * @param from where the last page ended
-     * @param floor the first revision whose changes stay
-     * @param rowsMax the limit on the number of changes
+     * Finds the next rows to remove, for at most {@code rowsMax} changes. Starts at {@code from},
+     * where the last page ended. Changes from revision {@code floor} on stay.
      */
     public static PurgePage page(StoreView view, ChangeId from, long floor, int rowsMax) {
         List<Bytes> indexRows = new ArrayList<>();
@@ -52,7 +49,7 @@ public final class PurgeScan {
         return new PurgePage(end, indexRows, rows);
     }
 
-    /** The index row in HISTORY that points to a change, if there is one. */
+    /** The row in HISTORY (the index of old versions) that points to a change, if there is one. */
     private static Optional<Bytes> indexRow(ChangeId change, Bytes value) {
         Bytes superseded = RowLayout.supersededVersion(value);
         if (superseded.isEmpty() || !VersionChain.isIndexed(VersionRow.headOf(superseded))) {

@@ -65,10 +65,8 @@ public final class VersionChain {
     }
 
     /**
-     * The version of a key that a put created.
-     *
-     * @param row the key's row key in LATEST, the table of current versions
-     * @param change the id of the put
+     * The version of a key that the put {@code change} created. {@code row} is the key's row key in
+     * LATEST, the table of current versions.
      */
     static Version madeBy(StoreView view, Bytes row, ChangeId change) {
         Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);

@@ -5,7 +5,6 @@ import io.quorate.core.Bytes;
 /** The filter of a watch: which changes it receives, and which parts of them. */
 public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
 
-    /** The kinds of changes that a watch receives. */
     public enum Kinds {
         ALL,
         PUTS,
@@ -23,7 +22,6 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
         return new WatchSelector(span, Kinds.ALL, Previous.LEFT_OUT);
     }
 
-    /** Whether an event matches. */
     public boolean matches(KeyEvent event) {
         return matches(event.row(), event.isDelete());
     }

@@ -36,10 +36,7 @@ public final class BatchCost {
         bytes += removed * TOMBSTONE_BYTES;
     }
 
-    /**
-     * The cost of reading a row of this size, as the number of skipped tombstones that cost the
-     * same.
-     */
+    /** The cost of reading a row of this size, measured in skipped tombstones. */
     public static long asTombstones(int size) {
         return ((long) ROW_BYTES + size) / TOMBSTONE_BYTES;
     }

@@ -1,11 +1,8 @@
 package io.quorate.core.state.row;
 
 /**
- * Identifies a change by the revision of its log entry and its position among that entry's changes.
- * It is the row key in CHANGES, the column family that logs all changes.
- *
- * @param revision the entry's revision
- * @param ordinal from 0, in the order of operations
+ * Identifies a change by its log entry's revision and its position (from 0) in that entry's order
+ * of operations. It is the row key in CHANGES, the column family that logs all changes.
  */
 public record ChangeId(long revision, int ordinal) implements Comparable<ChangeId> {
 

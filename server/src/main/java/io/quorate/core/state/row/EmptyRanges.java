@@ -21,7 +21,7 @@ public final class EmptyRanges {
     /** The fewest tombstones that a range must hold to be cached as empty. */
     static final int REMOVED_MIN = StoreCursor.SKIPS_PER_SEEK;
 
-    /** How many ranges are remembered: those with the most removed rows. */
+    /** How many ranges are cached. Those with the most tombstones are kept. */
     private static final int RANGES_MAX = 256;
 
     /** A range without live rows: its exclusive end, and about how many tombstones it contains. */

@@ -118,10 +118,7 @@ public final class RowLayout {
         return new RowWriter(Long.BYTES).fixedLong(number).done();
     }
 
-    /**
-     * Reads a metadata row that holds a number encoded by {@link #eightBytes}; 0 if there is no
-     * such row.
-     */
+    /** Reads a metadata row that {@link #eightBytes} encoded; 0 if there is no such row. */
     public static long number(Store store, Bytes key) {
         return store.meta(key).map(row -> BigEndian.getLong(row, 0)).orElse(0L);
     }
@@ -175,7 +172,6 @@ public final class RowLayout {
         return to.done();
     }
 
-    /** Decodes a map from a row's value. */
     public static NavigableMap<Long, Long> longMap(Bytes row) {
         NavigableMap<Long, Long> map = new TreeMap<>();
         for (int at = 0; at < row.size(); at += 2 * Long.BYTES) {
@@ -246,9 +242,7 @@ public final class RowLayout {
                 BigEndian.getInt(key.array(), key.arrayOffset() + Long.BYTES));
     }
 
-    /**
-     * Extracts the row key of the changed key from a row of the change log, given that row's value.
-     */
+    /** Extracts the changed key's row key from the value of a row of the change log. */
     public static Bytes changedKey(Bytes change) {
         return change.slice(0, keyEnd(change));
     }

@@ -39,7 +39,7 @@ final class RowRingBuffer {
     private static final int BUCKET = 8;
     private static final long FREE = 0;
 
-    /** The number of segments. A row larger than one is not cached: it would evict too much. */
+    /** The number of segments. Rows larger than a segment are not cached: they evict too much. */
     private static final int SEGMENTS = 16;
 
     /** The low bits of a position that hold the offset. The higher bits are the segment. */
@@ -68,18 +68,12 @@ final class RowRingBuffer {
         this.bucketMask = slots.length / BUCKET - 1;
     }
 
-    /**
-     * Allocates the id under which one cache keeps its rows in this shared buffer. It has no rows
-     * yet.
-     */
+    /** Allocates an id, with no rows yet, under which a cache keeps its rows in this buffer. */
     int newOwner() {
         return ++lastOwner;
     }
 
-    /**
-     * The cached row of a key. The result points into the cache's memory, so copy it before the
-     * next call to this cache.
-     */
+    /** A key's cached row. It points into the cache, so copy it before using the cache again. */
     Optional<Bytes> get(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot < 0) return Optional.empty();
@@ -112,7 +106,6 @@ final class RowRingBuffer {
         slots[slotFor(hash)] = entry(hash, at);
     }
 
-    /** Removes the row of a key. */
     void remove(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot >= 0) slots[slot] = FREE;

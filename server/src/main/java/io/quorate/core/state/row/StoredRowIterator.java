@@ -69,10 +69,7 @@ public final class StoredRowIterator<R> implements Iterator<Map.Entry<Bytes, R>>
         return true;
     }
 
-    /**
-     * If the cursor skipped many tombstones, counts them as work done, and caches the skipped range
-     * as empty.
-     */
+    /** If the cursor skipped many tombstones, counts them as work and caches the range as empty. */
     private void recordTombstones(StoreCursor moved) {
         long removed = moved.skipped() - skipped;
         skipped += removed;

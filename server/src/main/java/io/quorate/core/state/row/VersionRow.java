@@ -18,9 +18,7 @@ public record VersionRow(Bytes head, Bytes tail) {
 
     private static final int LEASE = 1;
 
-    /**
-     * A flag: the row stores the position of its change within the revision. Position 0 is omitted.
-     */
+    /** A flag: the row stores its change's position in the revision. Position 0 is omitted. */
     private static final int ORDINAL = 2;
 
     /** A flag: the version was superseded by a delete. */
@@ -53,7 +51,6 @@ public record VersionRow(Bytes head, Bytes tail) {
         return new VersionRow(row, Bytes.EMPTY);
     }
 
-    /** A copy of this version, marked as deleted. */
     public VersionRow deleted() {
         byte[] marked = head.toArray();
         marked[0] |= DELETED;

@@ -24,15 +24,10 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /**
-     * The cost of checking one grant, in bytes. Costs add up to limit the size of an apply batch.
-     */
+    /** The cost of checking one grant, in bytes, toward the size limit of an apply batch. */
     private static final int GRANT_COST_BYTES = 2;
 
-    /**
-     * The cost of indexing one permission, in bytes. It counts toward the work limit of an apply
-     * batch.
-     */
+    /** The bytes that indexing one permission counts toward the work limit of an apply batch. */
     private static final int INDEX_COST_BYTES = 64;
 
     private final KeyspaceTable keyspaces;

@@ -113,10 +113,9 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     /**
-     * Checks whether a client's write is new, and renews the client's time to live.
-     *
-     * @return the response to a duplicate or invalid write. Empty for a new one, which the caller
-     *     applies and passes to {@link #recordOutcome}
+     * Checks whether a client's write is new, and renews the client's time to live. Returns the
+     * response to a duplicate or invalid write. Returns empty for a new one, which the caller
+     * applies and passes to {@link #recordOutcome}.
      */
     public Optional<Outcome> deduplicate(Command.Once once, long now, Owner owner) {
         Optional<RegisteredClient> found = find(once.client(), owner);

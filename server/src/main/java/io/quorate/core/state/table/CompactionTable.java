@@ -71,7 +71,6 @@ public final class CompactionTable implements StateTable {
         return marks.isEmpty() ? floor : Math.max(floor, marks.lastEntry().getValue());
     }
 
-    /** Compacts the history before a revision. */
     public Outcome compact(Command.Compact compact, long newest) {
         long to = compact.revision();
         if (to > newest) return new Outcome.Refused(new Rejection.FutureRevision(to, newest));

@@ -114,10 +114,7 @@ public final class CorruptionCheckTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /**
-     * Deletes the members' state hash reports after a restore, because the new cluster has other
-     * members.
-     */
+    /** Deletes the members' state hash reports after a restore, which brings other members. */
     public static void clear(StoreBatch batch) {
         for (Bytes key : List.of(CHOSEN_KEY, COMPARED_AT_KEY, REPORTS_KEY, DIVERGED_AT_KEY))
             batch.delete(ColumnFamily.META, key);

@@ -47,18 +47,13 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return outcome;
     }
 
-    /**
-     * Applies a change to the keyspace directory, without raising the revision or returning a
-     * result.
-     */
+    /** Changes the keyspace directory, without raising the revision or returning a result. */
     public Outcome update(UnaryOperator<Directory> change) {
         set(change.apply(now()));
         return new Outcome.Nothing();
     }
 
-    /**
-     * Deletes a keyspace. If it has its own group or ring, also removes that from the directory.
-     */
+    /** Deletes a keyspace, and removes its own group or ring, if any, from the directory. */
     public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         set(now().without(command.keyspace()));
         return keyspaces.delete(command, nextRevision);

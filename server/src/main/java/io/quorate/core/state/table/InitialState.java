@@ -18,9 +18,7 @@ public final class InitialState {
     /** The row with the number that the group adds to the ids of its leases and clients. */
     private static final Bytes ID_BASE_KEY = Bytes.utf8("gi");
 
-    /**
-     * How many lease and client ids each group has. Groups use separate ranges, so ids are unique.
-     */
+    /** How many lease and client ids each group has. Separate ranges keep the ids unique. */
     private static final long IDS_PER_GROUP = 1L << 38;
 
     /**

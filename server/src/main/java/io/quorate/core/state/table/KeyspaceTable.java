@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  */
 public final class KeyspaceTable implements StateTable {
 
-    /** The key of a keyspace's row in META is this letter, and then its id in four bytes. */
+    /** The key of a keyspace's metadata row is this letter, and then its id in four bytes. */
     private static final char LETTER = 's';
 
     /** The row with the highest keyspace id ever assigned. */
@@ -91,10 +91,7 @@ public final class KeyspaceTable implements StateTable {
         return BigEndian.getInt(key.array(), key.arrayOffset() + 1);
     }
 
-    /**
-     * Counts a keyspace's keys and bytes by a scan. Used when the store has no metadata row with
-     * these totals.
-     */
+    /** Counts a keyspace's keys and bytes by a scan, for a store with no row of these totals. */
     private static Usage countUsage(Store store, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
@@ -141,7 +138,6 @@ public final class KeyspaceTable implements StateTable {
         return lastDeleted;
     }
 
-    /** Whether a live keyspace has this number. */
     public boolean isLive(int id) {
         return live(id).isPresent();
     }

@@ -27,12 +27,7 @@ final class LeaseExpiryQueue {
 
     private final long promotedNanos;
 
-    /**
-     * Creates empty queues.
-     *
-     * @param promotedNanos when a standby site was last promoted, by the log's replicated clock; 0
-     *     if never
-     */
+    /** {@code promotedNanos} is the replicated clock at the last site promotion; 0 if none. */
     LeaseExpiryQueue(long promotedNanos) {
         this.promotedNanos = promotedNanos;
     }

@@ -34,9 +34,8 @@ public final class LeaseRows {
     }
 
     /**
-     * The key of the row that attaches a user's key to a lease.
-     *
-     * @param latest the row key of the user key's current version
+     * The key of the row that attaches a user's key to a lease. {@code latest} is the row key of
+     * the user key's current version.
      */
     public static Bytes attached(long lease, Bytes latest) {
         byte[] to = new byte[HEAD_BYTES + latest.size()];

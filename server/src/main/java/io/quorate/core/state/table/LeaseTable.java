@@ -102,10 +102,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return deadlines.next();
     }
 
-    /**
-     * The ids of the live leases that this owner may see, ascending. Do not call it while a batch
-     * of entries is being applied.
-     */
+    /** The ids of the live leases that this owner may see, ascending. Do not call mid-batch. */
     public List<Long> all(Owner owner) {
         return committed.keySet().stream().filter(id -> isLive(id, owner)).sorted().toList();
     }
@@ -154,10 +151,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return id;
     }
 
-    /**
-     * The id of the lease for a key with a time to live, from the log entry's index and the put's
-     * position within that entry.
-     */
+    /** The lease id for a key with a time to live, from the entry index and the put's position. */
     public static long ttlLeaseId(long index, int number) {
         return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;
     }

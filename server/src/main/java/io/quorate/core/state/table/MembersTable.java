@@ -12,7 +12,7 @@ import io.quorate.core.store.StoreBatch;
 
 import java.util.Optional;
 
-/** The members of the group. They have a row in META once an entry has changed them. */
+/** The members of the group. They get a row in the store's metadata once an entry changes them. */
 public final class MembersTable implements StateTable {
 
     private final Store store;
@@ -29,9 +29,7 @@ public final class MembersTable implements StateTable {
         return store.meta(RowLayout.MEMBERS_KEY).map(MembersCodec::decode);
     }
 
-    /**
-     * The members after the last applied entry, even if its batch is not yet written to the store.
-     */
+    /** The members after the last applied entry, even if its batch is not in the store yet. */
     public Members now() {
         return pending.map(MembersCodec::decode).or(this::committed).orElse(Members.NONE);
     }

@@ -23,9 +23,7 @@ public final class RevisionJumps {
      */
     public static final Bytes KEY = Bytes.utf8("pj");
 
-    /**
-     * For each range of skipped revisions, maps the revision before it to the revision after it.
-     */
+    /** Maps the revision before each range of skipped revisions to the revision after it. */
     private final NavigableMap<Long, Long> jumps;
 
     private RevisionJumps(NavigableMap<Long, Long> jumps) {
@@ -47,10 +45,7 @@ public final class RevisionJumps {
         return RowLayout.longMap(all);
     }
 
-    /**
-     * The given revision, or if it lies in a range of skipped revisions, the first one after that
-     * range.
-     */
+    /** The given revision, or if it was skipped, the first one after the skipped range. */
     public long readableFrom(long revision) {
         Map.Entry<Long, Long> jump = jumps.lowerEntry(revision);
         return jump == null ? revision : Math.max(revision, jump.getValue());

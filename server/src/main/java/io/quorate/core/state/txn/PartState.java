@@ -36,10 +36,7 @@ public sealed interface PartState {
      */
     record Finished(long revision) implements PartState {
 
-        /**
-         * Recorded in place of a revision if a forced recovery from a lost majority has dropped the
-         * group's share of the transaction.
-         */
+        /** Stands in for a revision if recovery from a lost majority dropped this group's part. */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

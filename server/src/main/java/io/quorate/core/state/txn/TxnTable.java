@@ -44,9 +44,7 @@ public final class TxnTable {
      */
     private static final long NUMBERS_JUMP = 1L << 32;
 
-    /**
-     * The results of this group's part of a transaction, and the size of the row that stores them.
-     */
+    /** The results of this group's part of a transaction, and the size of their stored row. */
     public record Results(List<Outcome> outcomes, int bytes) {}
 
     private final StagedRows rows;
@@ -151,9 +149,7 @@ public final class TxnTable {
         return Optional.ofNullable(coordinated.get(id.number()));
     }
 
-    /**
-     * Whether a transaction that this group coordinates was aborted, or finished by every group.
-     */
+    /** Whether a transaction that this group coordinates was aborted or finished everywhere. */
     public boolean hasClosed(TxnId id) {
         return id.number() <= lastNumber
                 && coordinated(id).map(Transaction::isAborted).orElse(true);
@@ -223,9 +219,7 @@ public final class TxnTable {
         skipNumbers();
     }
 
-    /**
-     * The hash of a transaction's id, which is added to the {@link #checksums} when it finishes.
-     */
+    /** The hash of a transaction's id, added to the {@link #checksums} when it finishes. */
     public long hash(TxnId id) {
         return digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
     }
@@ -306,10 +300,8 @@ public final class TxnTable {
     }
 
     /**
-     * Finds the groups that disagree with another group on which shared transactions were applied.
-     *
-     * @param checksums the {@link #checksums} of each group
-     * @param hasEnded whether a group that is missing from {@code checksums} was deleted
+     * Finds the groups whose {@link #checksums} disagree on which shared transactions were applied.
+     * {@code hasEnded} tells whether a group without checksums was deleted.
      */
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {

@@ -85,9 +85,7 @@ public final class Authenticator {
     private Optional<Failure> failure = Optional.empty();
     private long failedNanos;
 
-    /**
-     * @param token a token that another client obtained with the same password, to reuse
-     */
+    /** {@code token} is one to reuse, which another client obtained with the same password. */
     Authenticator(ClientContext core, Optional<Login> credentials, Optional<Bearer> token) {
         this.core = core;
         this.password = credentials.filter(given -> given.user().isPresent());

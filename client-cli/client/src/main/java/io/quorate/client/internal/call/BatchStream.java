@@ -61,11 +61,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
     private boolean isElsewhere;
     private boolean waits;
 
-    /**
-     * Creates a batch stream, which opens its gRPC stream on first use.
-     *
-     * @param kind the kind of call, which decides the member that the stream goes to
-     */
+    /** The gRPC stream opens on first use. {@code kind} decides which member it goes to. */
     BatchStream(GroupHandle group, CallKind kind) {
         this.core = group.core;
         this.group = group;

@@ -118,9 +118,8 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
     }
 
     /**
-     * The operation with a get upgraded to linearizable, unless it reads at a past revision. Used
-     * when the pipeline has moved to another member, which may not have applied its earlier writes
-     * yet.
+     * The operation, with a get made linearizable unless it reads a past revision. Used when the
+     * pipeline has moved to another member, which may not have applied its earlier writes yet.
      */
     PipelineOperation linearizableOperation() {
         RequestContext asked = operation.getGet().getContext();

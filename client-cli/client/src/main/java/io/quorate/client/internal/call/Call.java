@@ -23,12 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One call with its retries. It drives a {@link CallMachine}: it runs the machine's effects over
- * gRPC and feeds the results back. Only one attempt is in flight at a time, so the call itself is
- * the gRPC listener. Runs on the client's event loop.
- *
- * @param <Q> the request message
- * @param <R> the response message
+ * One call with its retries. It runs a {@link CallMachine}'s effects over gRPC and feeds the
+ * results back. Only one attempt is in flight at a time, so the call itself is the gRPC listener.
+ * Runs on the client's event loop.
  */
 public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         implements LoopTask, TimerWheel.Task, GroupHandle.LeaderWaiter {
@@ -112,9 +109,8 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
     protected abstract void failed(Failure why);
 
     /**
-     * Marks this as a background call, which the client makes by itself, such as a sign-in. It is
-     * exempt from the limit on outstanding calls, because each background job makes at most one at
-     * a time.
+     * Marks a call that the client makes by itself, such as a sign-in. It is exempt from the limit
+     * on outstanding calls, because each background job makes at most one at a time.
      */
     public final Call<Q, R> asBackground() {
         isBackground = true;

@@ -41,9 +41,7 @@ public final class ClientContext {
     private int outstanding;
     private volatile boolean closed;
 
-    /**
-     * @param token a token that another client obtained with the same password, to reuse
-     */
+    /** {@code token} is one to reuse, which another client obtained with the same password. */
     public ClientContext(ClientSettings settings, Optional<Authenticator.Bearer> token) {
         Optional<String> exposed = settings.exposedEndpoint();
         if (settings.login().isPresent() && exposed.isPresent())
@@ -83,9 +81,7 @@ public final class ClientContext {
         return true;
     }
 
-    /**
-     * Marks the client as in use. Only a client in use keeps looking for members' new addresses.
-     */
+    /** Marks the client as in use. Only a client in use looks for members' new addresses. */
     public void markUsed() {
         discovery.markUsed();
     }
@@ -105,10 +101,7 @@ public final class ClientContext {
         return settings.isBatchingWorthwhile().test(outstanding);
     }
 
-    /**
-     * Ends every outstanding call, so that each caller gets its outcome, and then closes the
-     * connections. Thread-safe.
-     */
+    /** Ends all calls, so each caller gets its outcome, then closes connections. Thread-safe. */
     public void close() {
         if (closed) return;
         closed = true;

@@ -37,7 +37,6 @@ public final class Failures {
         return new Failure(Outcome.NOT_DONE, reason, message, LeaderHint.NONE);
     }
 
-    /** A copy of a failure with its outcome replaced. */
     static Failure as(Outcome outcome, Failure why) {
         return new Failure(outcome, why.reason(), why.message(), why.leader());
     }

@@ -16,10 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * What a client's calls to one group share: its leader, streams and registrations. Owned by the
- * event loop.
- */
+/** The leader, streams and registrations that calls to one group share. Owned by the event loop. */
 public final class GroupHandle {
 
     /** The most streams of batched calls that the client opens to one group, per kind of call. */

@@ -37,9 +37,7 @@ public final class MemberLinks {
             return member.equals(ANY) || member.equals(node);
         }
 
-        /**
-         * The failure for a call that was answered by {@code node} instead of the intended member.
-         */
+        /** The failure for a call that {@code node} answered instead of the intended member. */
         Failure missed(Endpoint asked, String node) {
             return Failures.notDone(
                     Reason.UNREACHABLE, asked.address() + ": " + node + " answers there");
@@ -58,10 +56,8 @@ public final class MemberLinks {
     record Path(Endpoint endpoint, Link link) {
 
         /**
-         * A single attempt on this connection. A header names the target member, so that any other
-         * member forwards the call to it.
-         *
-         * @param member the id of the target member, or {@link #ANY}
+         * A single attempt on this connection. A header names the target {@code member} (an id, or
+         * {@link #ANY}), so that any other member forwards the call to it.
          */
         <Q extends MessageLite, R> Call<Q, R> call(
                 GroupHandle group,
@@ -125,10 +121,7 @@ public final class MemberLinks {
         return Optional.ofNullable(paths.get(target.key())).flatMap(SharedLookup::known);
     }
 
-    /**
-     * Caches a connection that is known to reach this member, unless one is cached already. Returns
-     * whether this one was cached.
-     */
+    /** Caches a connection known to reach a member. Returns false if one was cached already. */
     boolean offer(String member, Path path) {
         SharedLookup<Path> its = to(new Target(member, path.endpoint()));
         if (its.known().isPresent()) return false;

@@ -7,10 +7,7 @@ import io.quorate.client.internal.call.Failures.NotSentException;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The stream of a {@code Pipeline}, and its successors if the keyspace is recreated in another
- * group. Thread-safe.
- */
+/** A pipeline's stream, replaced if the keyspace is recreated in another group. Thread-safe. */
 public final class PipelineStreams {
 
     private final Map<Integer, BatchStream> pipes = new HashMap<>();

@@ -98,11 +98,7 @@ public final class Registration {
             group.core.loop.schedule(tenure.againNanos(), this::renew);
     }
 
-    /**
-     * Assigns the next write its sequence number.
-     *
-     * @throws NotSentException if too many writes are unanswered
-     */
+    /** Numbers the next write. Throws {@code NotSentException} if too many are unanswered. */
     public synchronized <R> Numbered<R> next(RequestContext context, ResponseHandler<R> caller) {
         OptionalLong sequence = numbering.next();
         if (sequence.isEmpty()) {

@@ -157,10 +157,7 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         @Override
         public void halfClose() {}
 
-        /**
-         * Cancels the attempt. The listener is notified in a later task, because its own code may
-         * be running right now.
-         */
+        /** Cancels the attempt. The listener may be running, so it is told in a later task. */
         @Override
         public void cancel(String message, Throwable cause) {
             alone.ifPresent(Link::cancel);

@@ -16,9 +16,7 @@ public final class RouteCheck {
     /** The most members to ask about a route: a majority of a cluster of seven. */
     static final int RESPONSES_MAX = 4;
 
-    /**
-     * How long a call keeps asking members for a confirmed answer to which group holds a keyspace.
-     */
+    /** How long a call keeps asking members to confirm which group holds a keyspace. */
     static final long SEARCH_NANOS = 1_000_000_000L;
 
     private final Routes routes;

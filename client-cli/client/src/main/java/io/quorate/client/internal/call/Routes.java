@@ -13,16 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * The routing cache: the groups that a client knows, and which keyspace lives in which. Owned by
- * the event loop.
- */
+/** The client's cache of known groups, and of each keyspace's group. Owned by the event loop. */
 public final class Routes {
 
-    /**
-     * The cache is cleared when it holds more keyspaces and groups than this. By then, most of them
-     * have been deleted.
-     */
+    /** The cache is cleared above this many keyspaces and groups; by then most are deleted ones. */
     private static final int REMEMBERED_MAX = 16_384;
 
     /** The handle of group 1, which holds the cluster's metadata. May be read from any thread. */
@@ -118,9 +112,8 @@ public final class Routes {
     }
 
     /**
-     * Forgets a keyspace's cached group after that group has answered that it does not hold the
-     * keyspace. Every group except group 1 exists for just one keyspace, so such a group is also
-     * marked as deleted.
+     * Forgets a keyspace's cached group, which has answered that it does not hold the keyspace. Any
+     * group but group 1 exists for just one keyspace, so it is also marked as deleted.
      */
     public void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
@@ -142,10 +135,7 @@ public final class Routes {
         return groupNumber(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }
 
-    /**
-     * Whether this client has ever seen a keyspace of this name in a group other than the default
-     * one, group 1.
-     */
+    /** Whether this client has ever seen a keyspace of this name outside group 1, the default. */
     public boolean hadOwnGroup(String keyspace) {
         return ofEndedGroups.containsKey(keyspace)
                 || known(keyspace).orElse(Floors.FIRST_GROUP) != Floors.FIRST_GROUP;

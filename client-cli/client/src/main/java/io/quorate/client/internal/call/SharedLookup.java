@@ -15,8 +15,6 @@ import java.util.function.Predicate;
 /**
  * A lookup that calls wait for before they can be sent. The client asks the cluster once for all of
  * them, and they continue in the order in which they came. Owned by the event loop.
- *
- * @param <T> the result
  */
 public final class SharedLookup<T> {
 
@@ -26,7 +24,6 @@ public final class SharedLookup<T> {
      */
     private static final long GRACE_NANOS = 20_000_000L;
 
-    /** Sends the lookup's request to the cluster. */
     interface Request<T> {
         void send(long deadlineNanos, Consumer<T> found, Consumer<Failure> failed);
     }

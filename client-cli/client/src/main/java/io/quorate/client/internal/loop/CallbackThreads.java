@@ -29,17 +29,12 @@ final class CallbackThreads implements Executor {
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile long endedBefore;
 
-    /**
-     * Uses the JDK's timer to check for stalled callbacks, because the event loop may stop while
-     * callbacks still run.
-     */
+    /** Checks for stalled callbacks on the JDK's timer, as they may outlive the event loop. */
     CallbackThreads() {
         this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
-    /**
-     * @param later an executor that runs each task after a delay of {@link #STALL_MS}
-     */
+    /** The executor {@code later} must run each task after a delay of {@link #STALL_MS}. */
     @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // addThread raises the core size
     CallbackThreads(Executor later) {
         this.later = later;

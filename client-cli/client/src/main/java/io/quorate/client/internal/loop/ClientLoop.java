@@ -28,9 +28,7 @@ public final class ClientLoop {
 
     private final CallbackThreads ownThreads = new CallbackThreads();
 
-    /**
-     * @param executor runs users' callbacks; if empty, the client's own threads do
-     */
+    /** The executor runs users' callbacks; if it is empty, the client's own threads do. */
     public ClientLoop(IoHandlerFactory ioHandler, Optional<Executor> executor) {
         var threads = new DefaultThreadFactory("quorate-client", true);
         eventLoop = new MultiThreadIoEventLoopGroup(1, threads, ioHandler).next();

@@ -108,7 +108,7 @@ public final class FlowSubscription<T> implements Flow.Subscription {
         signal(signal);
     }
 
-    /** Calls the subscriber. If it throws, the subscription is cancelled (rule 2.13). */
+    /** Calls the subscriber. A throw cancels the subscription (Reactive Streams rule 2.13). */
     private void signal(Runnable signal) {
         try {
             signal.run();

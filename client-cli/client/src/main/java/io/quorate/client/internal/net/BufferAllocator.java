@@ -19,10 +19,7 @@ final class BufferAllocator extends PooledByteBufAllocator {
      */
     private static final int HEADERS_BYTES = 64;
 
-    /**
-     * The pool's chunk size, as the base-2 logarithm of its number of pages. The pool grows by one
-     * chunk, 2 MiB, at a time.
-     */
+    /** The log2 of the pages per chunk, which makes the pool grow by 2 MiB at a time. */
     private static final int PIECE_ORDER = 8;
 
     static final BufferAllocator BUFFERS = new BufferAllocator();

@@ -40,10 +40,7 @@ public final class CacheBypassingResolver implements HostNames {
     private final Function<String, List<InetAddress>> system;
     private final Map<String, CachedLookup> lastLookups = new ConcurrentHashMap<>();
 
-    /**
-     * @param clock monotonic, in nanoseconds; the same for all clients of a process, because they
-     *     share the cache
-     */
+    /** {@code clock} is monotonic, in nanoseconds, and process-wide, like the shared cache. */
     public CacheBypassingResolver(LongSupplier clock) {
         this(clock, SystemLookup.GETENT::find);
     }

@@ -4,9 +4,8 @@ import io.grpc.ConnectivityState;
 import io.quorate.client.internal.Log;
 
 /**
- * Monitors the connection state of a channel. Counts reconnects, and logs when an endpoint cannot
- * be reached, and when it can be reached again. While it cannot connect, it has the host name
- * resolved again.
+ * Monitors a channel's connection. Counts reconnects, and logs when an endpoint becomes unreachable
+ * or reachable again. While it cannot connect, it has the host name resolved again.
  */
 final class ConnectionMonitor {
 

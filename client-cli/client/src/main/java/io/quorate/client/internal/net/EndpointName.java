@@ -24,8 +24,7 @@ final class EndpointName {
         HostNames hostNames = links.settings.hostNames();
         List<InetAddress> found =
                 bypassesCache ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
-        // Use the addresses of one IP version only. A member with both an IPv4 and an IPv6 address
-        // would otherwise count as two members.
+        // Use one IP version only, or a member with both IPv4 and IPv6 would count twice.
         List<String> members =
                 found.stream()
                         .filter(each -> each.getClass() == found.get(0).getClass())

@@ -33,9 +33,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     private ClientCall<Q, R> intercepted;
     private Listener<R> listener;
 
-    /**
-     * @param intercept makes the call on a channel, through the interceptors
-     */
+    /** {@code intercept} makes the call on a channel, through the interceptors. */
     private GuardedCall(
             Executor loop, Channel channel, Function<Channel, ClientCall<Q, R>> intercept) {
         this.loop = loop;
@@ -44,10 +42,8 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     }
 
     /**
-     * Combines a user's interceptors into one that never throws, or none if there are none. The
-     * last runs first, as in gRPC.
-     *
-     * @param loop runs a task on the event loop, after the current one
+     * Combines a user's interceptors, if any, into one that never throws. The last runs first, as
+     * in gRPC. {@code loop} runs a task on the event loop, after the current one.
      */
     static List<ClientInterceptor> around(List<ClientInterceptor> interceptors, Executor loop) {
         if (interceptors.isEmpty()) return List.of();
@@ -114,10 +110,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /**
-     * Fails the call. The listener is notified in a later task, because its own code may be running
-     * right now.
-     */
+    /** Fails the call. The listener may be running now, so it is notified in a later task. */
     private void fail(Throwable thrown) {
         Log.warn("An interceptor of gRPC calls threw, so the attempt fails", thrown);
         if (isOver.getAndSet(true)) return;

@@ -75,10 +75,7 @@ public final class Link {
     private long lastResolveNanos;
     private int watches;
 
-    /**
-     * @param windowBytes the flow-control window: how many unread bytes the server may send on a
-     *     stream
-     */
+    /** {@code windowBytes} is the flow-control window: the most unread bytes on a stream. */
     Link(Links links, Endpoint endpoint, EndpointName name, int windowBytes, long nowNanos) {
         ClientSettings settings = links.settings;
         Address address = EndpointAddress.parse(endpoint.address());
@@ -155,10 +152,7 @@ public final class Link {
         return !(guard.isPresent() && guard.get().stops(method)) && isReady(nowNanos);
     }
 
-    /**
-     * Begins to connect without waiting for a call. If no call uses the link, it disconnects after
-     * a few seconds.
-     */
+    /** Begins to connect before any call. An unused link disconnects after a few seconds. */
     public void connect() {
         var unused = channel.getState(true);
     }
@@ -203,9 +197,7 @@ public final class Link {
         channel.resetConnectBackoff();
     }
 
-    /**
-     * Cancels a call. Also resolves the host name again, in case the call hung on a stale address.
-     */
+    /** Cancels a call, and resolves the host name again in case it hung on a stale address. */
     public void abandon(ClientCall<?, ?> call) {
         resolveAgain(System.nanoTime());
         cancel(call);

@@ -39,10 +39,7 @@ public final class Links {
 
     private final EndpointLinks[] byIndex = new EndpointLinks[Routing.ADDRESSES_MAX];
 
-    /**
-     * @param routing the routing of group 1, the metadata group. All other groups use its list of
-     *     endpoints too
-     */
+    /** {@code routing} is that of group 1, the metadata group. All groups use its endpoints. */
     public Links(ClientSettings settings, ClientLoop loop, Routing routing) {
         this.settings = settings;
         this.loop = loop;

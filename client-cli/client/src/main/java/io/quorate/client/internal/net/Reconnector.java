@@ -50,9 +50,8 @@ final class Reconnector {
     }
 
     /**
-     * Called after a failed attempt. If the endpoint may be a load balancer and its member is
-     * unhealthy, reconnects to reach another member, within the rate limit. Ignores an attempt that
-     * began on an earlier connection.
+     * After a failed attempt, reconnects to reach another member if the endpoint may be a load
+     * balancer whose member is unhealthy. Rate-limited. Ignores attempts on earlier connections.
      */
     void failed(Routing group, long beganNanos, long nowNanos) {
         if (!group.isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;

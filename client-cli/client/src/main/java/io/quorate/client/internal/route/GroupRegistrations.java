@@ -20,18 +20,12 @@ public final class GroupRegistrations {
     private final Map<Integer, Place> byGroup = new HashMap<>();
     private volatile Optional<Registration> inFirst = Optional.empty();
 
-    /**
-     * The client's registration for exactly-once writes in group 1; empty if it has not registered.
-     * May be called from any thread.
-     */
+    /** The client's registration for exactly-once writes in group 1, if any. Thread-safe. */
     public Optional<Registration> inFirst() {
         return inFirst;
     }
 
-    /**
-     * Whether the client's registration for exactly-once writes in group 1 exists and has not
-     * expired. Thread-safe.
-     */
+    /** Whether the client has an unexpired exactly-once registration in group 1. Thread-safe. */
     public boolean isInFirst() {
         return inFirst.isPresent() && !inFirst.get().isExpired();
     }

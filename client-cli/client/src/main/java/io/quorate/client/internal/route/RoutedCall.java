@@ -172,10 +172,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         return true;
     }
 
-    /**
-     * Runs an action on the call to the current group, if there is one. May be called from any
-     * thread.
-     */
+    /** Runs an action on the call to the current group, if any. Any thread may call this. */
     public void onCurrentLeg(Consumer<C> action) {
         core.loop.execute(() -> call.ifPresent(action));
     }

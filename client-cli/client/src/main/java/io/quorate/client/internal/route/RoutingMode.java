@@ -23,9 +23,6 @@ public enum RoutingMode {
      * request would do harm in a wrong group.
      */
     CONFIRMED,
-    /**
-     * As {@link #CONFIRMED}, but if the keyspace does not exist, the call fails instead of going to
-     * group 1.
-     */
+    /** As {@link #CONFIRMED}, but fails for a missing keyspace instead of going to group 1. */
     EXISTING
 }

@@ -12,8 +12,7 @@ import java.util.function.Consumer;
 final class LockedTarget implements Target {
     interface Request {
         /**
-         * Sends the request for a key. Later calls {@code end} with the kind of failure, or with
-         * empty on success.
+         * Sends a key's request. {@code end} later gets the failure's kind; empty on success.
          */
         void send(int key, Consumer<Optional<String>> end);
     }

@@ -40,8 +40,7 @@ public final class RheaKvStore {
         var node = NodeArguments.of(words);
         var raft = new NodeOptions();
         raft.setElectionTimeoutMs(ELECTION_MILLIS);
-        // The Raft log is fsynced, but the state machine is not, as in the other stores being
-        // compared.
+        // The Raft log is fsynced but the state machine is not, as in the other stores compared.
         var rocks =
                 RocksDBOptionsConfigured.newConfigured()
                         .withDbPath(node.directory().resolve("state").toString())

@@ -1,6 +1,5 @@
 /**
- * Runs RheaKV and ZooKeeper for the benchmark {@code run.sh compare}, with their default settings
- * except for long timeouts. A class's main method runs a node, and its method {@code loads} makes a
- * client.
+ * Runs RheaKV and ZooKeeper for {@code run.sh compare}, with default settings except for long
+ * timeouts. Each class's {@code main} runs a node, and its {@code loads} makes a client.
  */
 package io.quorate.deploy.rivals;
