@@ -28,8 +28,8 @@ final class ClientModuleIT {
 
     /** The libraries of kvctl that the client does not bring. */
     private static final String OF_KVCTL =
-            "(quorate-checkers|picocli|jline|jackson|fastcsv|HdrHistogram|listenablefuture"
-                    + "|j2objc|animal).*";
+            "(quorate-checkers|quorate-etcd-proto|picocli|jline|jackson|fastcsv|HdrHistogram"
+                    + "|listenablefuture|j2objc|animal).*";
 
     private static final String PROGRAM =
             """
