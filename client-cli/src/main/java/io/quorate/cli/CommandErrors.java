@@ -56,7 +56,7 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // Only a file has failed, not standard output, so flush what was printed.
+                // The error came from a file. Standard output still works, so flush it.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

@@ -114,7 +114,7 @@ public record Address(String host, int port) {
         return new Address(another, port);
     }
 
-    /** Whether two listeners cannot use these addresses at the same time. */
+    /** Whether the two addresses conflict, so that only one of them can be listened on. */
     public boolean collidesWith(Address other) {
         if (port != other.port || port == 0) return false;
         return isWildcard() || other.isWildcard() || canonical().equals(other.canonical());

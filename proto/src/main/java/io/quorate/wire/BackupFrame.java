@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public final class BackupFrame {
 
-    /** The latest version of the format. Its header lists the groups other than group 1. */
+    /** The latest backup format version. Its header lists the backup's groups, except group 1. */
     public static final int VERSION_GROUPS = 2;
 
     /** The size of a {@link #sha256} hash. */
@@ -49,8 +49,9 @@ public final class BackupFrame {
     }
 
     /**
-     * Writes the header. A backup of several groups also gets a random id, so that two backups
-     * differ even if they begin with the same snapshot, that of group 1.
+     * Writes the header. A backup of several groups also gets a random id. Without the id, two
+     * backups could begin with the same bytes, because both may begin with the same snapshot of
+     * group 1.
      */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {
@@ -73,7 +74,7 @@ public final class BackupFrame {
         out.write(sha256().digest(bytes));
     }
 
-    /** Writes the part of a group whose keyspace was deleted while the backup was saved. */
+    /** Writes an empty part, for a group whose keyspace was deleted during the backup. */
     public static void writeEnded(OutputStream out) throws IOException {
         writeWithHash(out, new byte[0]);
     }

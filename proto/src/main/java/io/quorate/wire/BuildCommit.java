@@ -3,8 +3,9 @@ package io.quorate.wire;
 import java.util.Optional;
 
 /**
- * The git commit that this program was built from. The launchers pass it on from the distribution's
- * file {@code lib/commit}, so that a new commit changes no jar.
+ * The git commit that this program was built from. The launcher scripts read it from the
+ * distribution's file {@code lib/commit}. It is kept out of the jars, so that a new commit alone
+ * changes no jar.
  */
 public final class BuildCommit {
 

@@ -9,7 +9,7 @@ public final class GroupHeader {
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The header value that asks the member to route a call by keyspace, even in a session. */
+    /** The header value that asks for routing by keyspace, even for a call with a session token. */
     public static final String AUTO = "auto";
 
     private GroupHeader() {}

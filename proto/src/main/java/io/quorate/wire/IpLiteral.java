@@ -31,7 +31,7 @@ public final class IpLiteral {
         }
     }
 
-    /** Parses an IPv4 address. The last number fills all remaining bytes: three in 127.1. */
+    /** Parses IPv4 text. The last number fills all remaining bytes, so 127.1 means 127.0.0.1. */
     private static byte[] four(String text) {
         String[] numbers = text.split("\\.", -1);
         int last = numbers.length - 1;

@@ -98,8 +98,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private Optional<Q> first = Optional.empty();
 
         /**
-         * The step that waits for this node to catch up on users and rights. Cancelling the call
-         * clears it, which frees the request that it holds.
+         * The callback to run once this node has caught up on users and permissions. It is cleared
+         * if the call is cancelled, so that the request that it references can be freed.
          */
         private RightsSync.Listener afterCatchUp = _ -> {};
 
@@ -133,8 +133,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void read() {
-            // Take the call off the limits for unauthenticated callers. An etcd call may have been
-            // put under them because this node lagged and did not know its credential yet.
+            // The caller is identified, so lift the memory limits for unauthenticated calls. They
+            // may apply to an etcd call whose credential this lagging node did not know at first.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             if (type != MethodType.UNARY) access.opened(this);
             // Ask for two requests, so the service can reject a unary call that sends a second.
@@ -171,8 +171,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         /**
-         * Authorizes the call. This node's copy of the rights may be out of date, so it catches up
-         * with the leader before it refuses.
+         * Authorizes the call. This node's copy of the permissions may be out of date. So before
+         * refusing a call for lack of permission, the node catches up with the leader and checks
+         * again.
          */
         private void authorize(Optional<Q> request, Runnable then) {
             Verdict verdict = verdict(request);
@@ -247,7 +248,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             call.toService(ServerCall.Listener::onHalfClose);
         }
 
-        /** Forwards the call or starts its service, once, and passes on the first request. */
+        /** Forwards the call or starts its service, then passes on the first request. Runs once. */
         private void serve() {
             if (call.isStarted()) return;
             Optional<Q> request = first;
@@ -269,8 +270,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         /**
-         * Authorizes an open stream again. For a watch it checks only the credential: the replica
-         * itself ends a watch at the exact revision at which the user loses read permission.
+         * Authorizes an open stream again. For a watch, only the credential is checked here. The
+         * replica checks the watch's read permission, and ends the watch at the exact revision that
+         * revokes it.
          */
         @Override
         public void reauthorize() {
@@ -286,8 +288,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /**
          * Refuses the call. A refusal tells the client that none of its unanswered requests took
-         * effect. So if a stream's requests have already reached the service, this half-closes the
-         * stream, and sends the refusal after the service's last response.
+         * effect. But the service may already be executing some requests of a stream. In that case
+         * this method half-closes the stream, and sends the refusal after the service's last
+         * response.
          */
         private void refuse(StatusRuntimeException why) {
             if (isOver) return;

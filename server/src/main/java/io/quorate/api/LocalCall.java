@@ -69,7 +69,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private boolean isEnded;
     private volatile boolean isCancelled;
 
-    /** {@code tracers} record the call's memory and metrics; empty if an enclosing call does. */
+    /** {@code tracers} record memory use and metrics. Pass none if an outer call records them. */
     public LocalCall(
             EventLoop loop,
             Context context,

@@ -37,7 +37,7 @@ public record MethodSpec<Q>(
         AT_LEADER,
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
-        /** The method changes no data. If its response is dropped, it counts as not done. */
+        /** The method changes no data. If its response is dropped, the call fails as "not done". */
         READ_ONLY
     }
 
@@ -50,7 +50,7 @@ public record MethodSpec<Q>(
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
-        /** For a request not routed by keyspace. It goes to its header's group, or group 1. */
+        /** Not routed by keyspace: the request goes to the group in its header, or else group 1. */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);
 

@@ -119,10 +119,10 @@ public final class Router {
         // all revisions in a session are group 1's. If another group has the keyspace, group 1
         // returns an error that tells the client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request, recognized by its cluster header, to a quorum
-        // keyspace. Group 1 refuses it instead, which tells the client the keyspace's kind. Only
-        // then does the client send the quorum options and causal contexts that such a keyspace
-        // needs.
+        // Do not route a Java client's request to a quorum keyspace. The cluster header identifies
+        // such a client. Group 1 refuses the request instead, and its error names the keyspace's
+        // kind. Only then does the client send the quorum options and causal contexts that a quorum
+        // keyspace needs.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }
@@ -148,7 +148,10 @@ public final class Router {
                 .map(KeyspaceLocation::group);
     }
 
-    /** The request's keyspace with the lowest group number. Unknown ones count as in group 1. */
+    /**
+     * Of the request's keyspaces, the one whose group has the lowest number. An unknown keyspace
+     * counts as being in group 1.
+     */
     private Optional<String> lowest(Target target) {
         List<String> names = target.keyspaces();
         if (names.isEmpty()) return Optional.empty();

@@ -23,7 +23,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Context context;
     private Optional<Listener<Q>> service = Optional.empty();
 
-    /** What the call counts toward its user's limits; empty if no limits apply to the caller. */
+    /** This call's share of its user's limits; empty if no limits apply to the caller. */
     private volatile Optional<CallUsage> usage = Optional.empty();
 
     /** The refusal with which the call ends after the service's last response. */
@@ -43,8 +43,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Reads a stream's first request before the service has started. To make up for it, the
-     * service's first {@code request(n)} asks gRPC for only n - 1.
+     * Reads a stream's first request message before the service has started. To compensate, the
+     * service's first {@code request(n)} asks gRPC for only n - 1 messages.
      */
     void prefetch() {
         super.request(1);

@@ -65,8 +65,8 @@ public final class AccessControl {
     private final Authenticator authenticator;
 
     /**
-     * Rate-limits a user's sign-outs and password changes. They need no right, yet each costs a log
-     * entry in every group and a flush in group 1.
+     * Rate-limits a user's sign-outs and password changes. These calls need no permission, yet each
+     * costs a log entry in every group and a flush in group 1.
      */
     private final Throttle ownChanges =
             new Throttle("sign-outs and new passwords of this user", System::nanoTime);
@@ -201,8 +201,8 @@ public final class AccessControl {
     }
 
     /**
-     * Authorizes open streams again: all streams if the rights have changed, and once a second the
-     * streams whose token has expired.
+     * Checks the permissions of open streams again. All streams are checked if the rights have
+     * changed. Streams with an expired token are also checked, once a second.
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
@@ -262,8 +262,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node knows the leader of group 1, which holds the users, and has applied all
-     * entries that were committed at the last successful check.
+     * Whether this node keeps up with group 1, which holds the users. The node must know the
+     * group's leader. It must also have applied every entry that was committed when this method
+     * last returned true.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

@@ -134,7 +134,7 @@ final class Authenticator {
 
     /**
      * Whether a credential authenticates a user. A call without a credential counts as signed in if
-     * the user anonymous has any right.
+     * the user named {@code anonymous} has any right.
      */
     boolean isSignedIn(Credential credential) {
         Optional<Caller> caller = caller(credential);

@@ -44,7 +44,7 @@ final class CallAuditor implements AuditedCall.Origin {
         return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
-    /** Whether a call must not run unaudited: sign-ins and administration, not data access. */
+    /** Whether a call may run only if it is audited. True for sign-ins and administration only. */
     private static boolean needsLine(AccessPolicy policy) {
         return switch (policy) {
             case ACCESS_OPEN,

@@ -37,13 +37,14 @@ public final class CallAuthorizer {
 
         record Allowed() implements Verdict {}
 
-        /** Refused for now. The refusal is final only once this node catches up with the leader. */
+        /** Refused, maybe by stale rights. Final only after catching up with the leader. */
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller seems to lack a right, but a later check decides: the request may be a retry
-         * of a write that is already applied, for example. This node catches up with the leader, in
-         * case the right was just granted, and then lets the call go on.
+         * The caller seems to lack a permission, but the call is not refused yet. For example, it
+         * may be a retry of a write that is already applied. This node first catches up with the
+         * leader, in case the permission was just granted. Then the call goes on, and a later check
+         * decides.
          */
         record Doubtful() implements Verdict {}
 
@@ -90,7 +91,7 @@ public final class CallAuthorizer {
         return permit.group();
     }
 
-    /** Sets the group that the call was routed to: that of the keyspace which its request names. */
+    /** Sets the group that the call was routed to, which holds the request's keyspace. */
     public void setGroup(GroupId routed) {
         permit.setGroup(routed);
     }
@@ -232,8 +233,8 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Open mode gives root's rights to anonymous callers only, and this node is configured to
-        // refuse anonymous callers. So refuse to enable it: nobody could sign in or add a user.
+        // Refuse to enable open mode, which gives root's rights only to anonymous callers. This
+        // node is configured to reject anonymous callers, so nobody could sign in or add a user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -264,8 +265,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Checks only the credential, not the rights. The replica itself ends a watch that has lost its
-     * right, at the exact revision.
+     * Checks only the credential, not the permissions. If a watch loses its permission, the replica
+     * itself ends the watch, at exactly the revision of that change.
      */
     public Verdict checkCredential() {
         return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
@@ -316,9 +317,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. In two cases a missing right does not refuse it here. A pipeline's
-     * operations are refused later, one by one. An exactly-once write may be the retry of one that
-     * succeeded, so only the state machine may refuse it.
+     * Authorizes one request. In two cases, a request passes here even though the caller lacks a
+     * right. In a pipeline, each operation is checked later by itself. An exactly-once write may be
+     * the retry of a write that succeeded, so only the state machine may refuse it.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // Only root, or a user who signed in with a password and so has a token, may set a
@@ -367,9 +368,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the method is allowed even at a member whose copy of the rights may be outdated,
-     * because it has long had no leader. An operator must still be able to see why there is no
-     * leader, and to promote a standby site.
+     * Whether the method stays allowed on a member that has long had no leader. Such a member's
+     * copy of the access rights may be outdated. But an operator must still be able to see why
+     * there is no leader, and to promote a standby site.
      */
     private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE

@@ -17,9 +17,7 @@ sealed interface Credential {
     /** A malformed, forged or unknown credential. */
     record Invalid() implements Credential {}
 
-    /**
-     * A verified certificate with a user's name. If there is no such user, the caller is anonymous.
-     */
+    /** A verified certificate naming a user. If that user is unknown, the caller is anonymous. */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
     /**

@@ -37,8 +37,8 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user, by the same access policy as the status call. A node that has long
-     * had no leader refuses most other calls, and the console must still open on such a node.
+     * Requires a signed-in user, by the same access policy as the status call. Most other policies
+     * refuse calls on a node that has long had no leader, but the console must still open there.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);
@@ -81,9 +81,9 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
         }
 
         /**
-         * Authorizes the request. Before it refuses, this node catches up with the leader's users
-         * and rights, and checks again. If the catch-up fails, it decides by what it knows, because
-         * a page is easy to reload.
+         * Authorizes the request. Before refusing, this node fetches the latest users and rights
+         * from the leader, and checks again. If that fetch fails, the node decides from its local
+         * copy. A wrong refusal does little harm, because the user can reload the page.
          */
         private void authorize(Credential credential) {
             authorizer.setCredential(credential);

@@ -41,13 +41,13 @@ public final class Passwords {
      */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** The HMACs of wrong attempts. A repeat reveals nothing, so the rate limit ignores it. */
+    /** HMACs of wrong passwords. A repeated guess reveals nothing, so it is not rate-limited. */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /** The number of pending checks per client network. */
     private final Map<String, Integer> waiting = new HashMap<>();
 
-    /** The callers that wait for the same check, so that many clients of one user cost one hash. */
+    /** The callers waiting for each password check. Identical sign-ins share one slow hash. */
     private final Map<Bytes, List<Consumer<Boolean>>> checks = new HashMap<>();
 
     private final byte[] key = Secrets.random(32);
@@ -70,8 +70,8 @@ public final class Passwords {
 
     /**
      * Checks a password. An unknown user takes as long as a wrong password, and gets the same
-     * refusal. Each new wrong guess counts against its address's rate limit, and so does a guess
-     * that is dropped because the queue is full. A password found correct never counts.
+     * refusal. Each new wrong guess counts against the rate limit of the client's address. So does
+     * a guess that is dropped because the queue is full. A password found correct never counts.
      */
     public void check(
             Optional<User> user,

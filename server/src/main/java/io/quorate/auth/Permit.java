@@ -37,7 +37,7 @@ public final class Permit {
 
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
-    /** The permit for work outside any call. While authentication is on, it counts as anonymous. */
+    /** The permit for work outside any call. With authentication on, such work is anonymous. */
     public static final Permit ANONYMOUS = new Permit(NO_RIGHTS, GroupId.FIRST, "");
 
     /** The permit for a node's own requests, which are always allowed. */
@@ -104,7 +104,7 @@ public final class Permit {
         caller = identified;
     }
 
-    /** The client's IP address, also if another member has forwarded its call. */
+    /** The IP address of the original client, even if another member forwarded the call. */
     public String address() {
         return address;
     }
@@ -116,7 +116,7 @@ public final class Permit {
                 : command;
     }
 
-    /** Authorizes a read by the serving state's rights, or by newer ones that this node knows. */
+    /** Authorizes a read by the permissions in {@code state}, unless this node has newer ones. */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
     }
@@ -128,8 +128,8 @@ public final class Permit {
     }
 
     /**
-     * A guard that checks the right to read some keys again when the read is served. {@code keys}
-     * gives those keys for the keyspace's id, which is known only then.
+     * A guard that checks the caller's read permission again when the read is served. {@code keys}
+     * maps the keyspace's id to the keys to check, because the id is not known any earlier.
      */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {
@@ -147,7 +147,7 @@ public final class Permit {
         };
     }
 
-    /** A guard that authorizes a read of a lock's queue again when it is served. */
+    /** A guard for reading a lock's queue. It rechecks the permission when the read is served. */
     public ReadGuard locking(Bytes name) {
         return (state, keyspace) -> authorize(state, user -> user.coversLock(keyspace, name));
     }

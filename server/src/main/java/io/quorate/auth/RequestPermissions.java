@@ -127,8 +127,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read is part of a backup, which looks for a quorum keyspace's replica with all
-     * data. The backup permission is enough for it, as a backup reveals all keys anyway.
+     * Whether a backup sent this read, to find a replica that has all of a quorum keyspace's data.
+     * Such a read needs only the backup permission, as a backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
@@ -146,8 +146,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether only the state machine may refuse a request. An exactly-once write may retry one that
-     * was applied while its user had the right, so it must not be answered "not done" here.
+     * Whether only the state machine may deny a request. This holds for exactly-once writes, which
+     * may be retries. The first attempt may have been applied before the user lost the permission,
+     * so a "not done" response from this class could be false.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

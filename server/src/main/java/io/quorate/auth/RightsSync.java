@@ -25,7 +25,7 @@ public final class RightsSync {
         void caughtUp(boolean isCurrent);
     }
 
-    /** The limit on waiting calls. A canceled call stays queued, with up to 8 KiB of headers. */
+    /** The most queued calls. Even a canceled call stays queued, with up to 8 KiB of headers. */
     private static final int WAITING_MAX = 2_048;
 
     /**

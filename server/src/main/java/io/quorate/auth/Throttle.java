@@ -19,7 +19,7 @@ final class Throttle {
     private static final long NANOS_PER_ATTEMPT = 1_000_000_000;
     private static final int SOURCES_MAX = 16_384;
 
-    /** The time at which each source's bucket is full again. */
+    /** For each source of attempts, the time at which its token bucket is full again. */
     private final RecentlyUsed<String, Long> paidNanos = new RecentlyUsed<>(SOURCES_MAX);
 
     private final String what;

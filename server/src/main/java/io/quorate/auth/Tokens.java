@@ -46,8 +46,8 @@ public final class Tokens {
         /** The token expires one {@link #LIFETIME} after the sign-in. */
         FIXED(PREFIX),
         /**
-         * The token expires a {@link #LIFETIME} after its last use. Each member tracks only the
-         * uses that it sees itself, and counts from the sign-in until it sees the first.
+         * The token expires one {@link #LIFETIME} after its last use. Each member knows only the
+         * uses that it saw itself. A member that has seen no use measures from the sign-in.
          */
         SLIDING("qs_");
 
@@ -224,7 +224,7 @@ public final class Tokens {
         }
     }
 
-    /** Whether a token has expired. The check counts as a use, and renews a sliding token. */
+    /** Whether a token has expired. If it is valid and has a sliding expiry, this extends it. */
     boolean hasExpired(Credential.Token token) {
         long now = clock.millis();
         if (token.renewedUntilMillis().isEmpty()) return now >= token.expiresMillis();

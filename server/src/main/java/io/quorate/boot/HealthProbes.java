@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The liveness and readiness probes. Each posts a read to group 1. */
+/** The liveness and readiness probes. Each tests the node with a read in consensus group 1. */
 record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
 
     /**

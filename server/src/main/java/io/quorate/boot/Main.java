@@ -79,8 +79,8 @@ public final class Main {
     }
 
     /**
-     * Logs a hint if class data sharing (CDS) is off. The bundled JVM has no default CDS archive,
-     * so if sharing is on, the launcher's archive is in use.
+     * Logs a hint if the JVM does not use the launcher's class data sharing (CDS) archive. It is
+     * enough to check whether CDS is on, because the bundled JVM has no other archive.
      */
     private static void reportUnusedClassArchive(Logger log) {
         if (System.getProperty("java.vm.info", "").contains("sharing")) return;

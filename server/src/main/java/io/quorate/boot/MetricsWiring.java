@@ -70,7 +70,7 @@ final class MetricsWiring {
             free = files.getUsableSpace();
             size = files.getTotalSpace();
         } catch (IOException unknown) {
-            // Report 0 of 0 bytes if the file system's size is unknown.
+            // The file system's size is unknown, so report both free and total bytes as 0.
         }
         return new DiskSample(stats.journalFirstIndex(), stats.journalBytes(), free, size);
     }

@@ -142,7 +142,7 @@ final class ServingGate {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // No lost-disk warning on a joining node: the running members have their data.
+                // A joining node skips the lost-disk warning: the running members have their data.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Connects the {@link StandbyDriver} to the node, and logs when the node is fenced (limited to
- * eventual reads, as another site may be promoted) or unfenced.
+ * Connects the {@link StandbyDriver} to the node, and logs when the node is fenced or unfenced. A
+ * fenced node serves only eventual reads, because another site may be promoted to primary.
  */
 final class StandbyWiring implements StandbyHost {
 

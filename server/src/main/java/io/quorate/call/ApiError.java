@@ -28,8 +28,8 @@ public enum ApiError {
     NOT_CONFIRMED(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
     SHUTTING_DOWN(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
     STATE_UNSOUND(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
-    // This error's retry delay is longer, to leave time for one or two comparisons of the replicas'
-    // state hashes. Those resolve most divergences.
+    // This error has a longer retry delay, so that the replicas can compare their state hashes once
+    // or twice before the retry. These comparisons resolve most divergences.
     STATES_DIVIDED(Code.UNAVAILABLE, NOT_DONE, 500, 503, EtcdError.NO_LEADER),
     OUTCOME_UNKNOWN(Code.UNAVAILABLE, UNKNOWN, 0, 504, EtcdError.TIMED_OUT),
     WRONG_CLUSTER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),

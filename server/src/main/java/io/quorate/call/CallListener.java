@@ -69,6 +69,6 @@ public interface CallListener {
         }
     }
 
-    /** Reports why a call was refused, if the status code given to {@link #handled} does not. */
+    /** Reports why a call was refused, when the status given to {@link #handled} hides that. */
     default void refused(Refusal reason) {}
 }

@@ -166,7 +166,7 @@ public final class GrpcErrors {
         return failure -> Responses.fail(call, of(failure));
     }
 
-    /** The error for a locked key. Its reason is OVERLOADED, which all released clients retry. */
+    /** The error for a locked key. It uses OVERLOADED, as every client release retries that. */
     static StatusRuntimeException keyLocked() {
         return ApiError.OVERLOADED.exception(
                 "a transaction across groups has locked a key:"
@@ -252,7 +252,7 @@ public final class GrpcErrors {
     }
 
     /**
-     * The error for a client that has seen a later epoch than this member. The epoch rises at each
+     * The error for a client whose epoch is later than this member's. The epoch rises at each
      * restore or failover to a standby site. So this member either lags, or is in a site that was
      * replaced. Another member may be able to serve the client.
      */
@@ -281,8 +281,8 @@ public final class GrpcErrors {
     }
 
     /**
-     * The error of a lagging member. If it can name a member that has caught up, it carries that
-     * hint instead of a retry delay.
+     * The error that this member returns when it lags behind the client's session. If another
+     * member is known to have caught up, the error names that member instead of a retry delay.
      */
     private StatusRuntimeException behind(Failure.Behind behind) {
         var detail = ApiError.BEHIND.detail();

@@ -36,8 +36,8 @@ public final class ResponseHeaders {
     }
 
     /**
-     * Creates a header builder that knows no other groups, and assumes epoch 0, that is, a cluster
-     * that was never restored. After a restore, it must not be used for a session's writes.
+     * Creates a header builder that knows no other groups, and assumes that the cluster was never
+     * restored (epoch 0). In a restored cluster, do not use this builder for a session's writes.
      */
     public ResponseHeaders(LocalNodeInfo self, GroupId group) {
         this(self, group, () -> Directory.EMPTY, () -> 0);

@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  */
 public final class SessionTokenState {
 
-    /** The largest token. One that covers every group and 16 quorum keyspaces is much smaller. */
+    /** The token size limit, far above what all groups and 16 quorum keyspaces need. */
     static final int BYTES_MAX = 64 << 10;
 
     /** The greatest number of quorum keyspaces in one token. */
@@ -152,8 +152,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * If the token is full, drops the entries of deleted groups, but keeps the highest group
-     * number. A member that has not heard of that group then knows that its keyspace list is stale.
+     * If the session token is full, drops its entries for deleted groups. The entry with the
+     * highest group number always stays. If a member has not heard of that group, the member can
+     * tell that its own keyspace list is stale.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -201,8 +202,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * The writes that the session must see in this call's quorum keyspace. Throws a gRPC error if
-     * the keyspace is new to the token, and the token has no room for it.
+     * The writes that the client's session must see in this call's quorum keyspace. Throws a gRPC
+     * error if the session token does not list this keyspace yet and has no room for another.
      */
     public RingFloor inRing() {
         SessionFloors floors = floors();
@@ -247,8 +248,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the session guarantees require this write to be ordered after the
-     * session's reads or writes in another quorum keyspace. Nothing can enforce that order.
+     * Throws a gRPC error if the session guarantees require an order that nothing can enforce. That
+     * happens if this write must follow the session's reads or writes in another quorum keyspace.
      */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();
@@ -259,9 +260,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the session guarantees require a write to a quorum keyspace to be
-     * ordered after the session's reads or writes in a consensus group. Nothing can enforce that
-     * order.
+     * Throws a gRPC error if a write to a quorum keyspace cannot keep the session guarantees.
+     * Nothing can order such a write after the session's earlier reads or writes in a consensus
+     * group.
      */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
         SessionFloors floors = floors();
@@ -324,8 +325,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * The token's read and write revisions for each group, with this group's set to {@code read}
-     * and {@code write}. Unchanged if {@code now} is from an earlier epoch than the token.
+     * A copy of the session token's revisions, in which this group has the revisions {@code read}
+     * and {@code write}. Changes nothing if {@code now} is from an earlier epoch than the token.
      */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();

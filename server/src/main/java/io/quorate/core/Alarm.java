@@ -6,7 +6,7 @@ package io.quorate.core;
  */
 public final class Alarm {
 
-    /** The delay if no deadline is set: one hour, so "never" needs no special value. */
+    /** The delay if no deadline is set: one hour, which avoids a special value for "never". */
     public static final long SLEEP_NANOS_MAX = 3_600_000_000_000L;
 
     private final long nowNanos;

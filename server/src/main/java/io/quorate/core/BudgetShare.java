@@ -66,7 +66,8 @@ public final class BudgetShare {
 
     /**
      * How many of its current bytes a group's cache may keep. If the budget is exceeded, the
-     * largest caches shrink to a common size (max-min fairness), whichever filled up first.
+     * largest caches shrink to a common size (max-min fairness). It does not matter which cache
+     * filled up first.
      */
     public long retainLimit() {
         if (budget.held <= budget.max) return held;

@@ -18,14 +18,14 @@ public final class PeerBudgetShares {
     }
 
     /**
-     * Creates a budget of size {@code max} for each peer, and returns one group's shares of them.
-     * Further groups get their shares from {@code newShares}.
+     * Creates one budget of size {@code max} per peer; all groups share these budgets. Returns the
+     * first group's shares. Further groups get theirs from {@code newShares}.
      */
     public static PeerBudgetShares of(long max) {
         return new PeerBudgetShares(max, new TreeMap<>());
     }
 
-    /** Creates another group's unused shares of the same per-peer budgets. Any thread may call. */
+    /** Creates empty shares of the same per-peer budgets, for one more group. Thread-safe. */
     public PeerBudgetShares newShares() {
         return new PeerBudgetShares(max, ofNode);
     }

@@ -57,7 +57,7 @@ final class AddressChanges {
     }
 
     /**
-     * If this node leads, periodically proposes an entry with members' unrecorded new addresses.
+     * On the leader, periodically proposes members' new addresses that are not in the log yet.
      *
      * @param isThere whether a member was found at an address that all members can dial
      */
@@ -74,8 +74,8 @@ final class AddressChanges {
     }
 
     /**
-     * Forgets the address changes that are committed, and those of former members. If kept, a
-     * committed change could undo a later change back to the old address.
+     * Forgets the address changes that are committed, and those of former members. Otherwise, if a
+     * member later moved back to its old address, the remembered change would override that move.
      */
     private void removeCommitted(Members committed) {
         moves.keySet().retainAll(committed.ids());
@@ -86,8 +86,8 @@ final class AddressChanges {
     }
 
     /**
-     * The members' new addresses that are not yet recorded in the log. Leaves out an address that
-     * another member would still have.
+     * The members' new addresses that are not yet recorded in the log. Omits a new address if two
+     * members would then have the same address.
      */
     private SortedMap<NodeId, String> missing(
             Members members, BiPredicate<NodeId, String> isThere) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Fetches the id of the cluster at an address, which a joining node needs before it starts. */
+/** Asks a member for the cluster's id. A joining node needs that id before it starts. */
 public final class ClusterIdFetcher {
 
     /** How long to wait for one address. */

@@ -47,10 +47,10 @@ public final class GrpcPeers implements Outbox {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPeers.class);
 
-    /** How long the link to a removed member stays open, so that it learns of its removal. */
+    /** How long the link to a removed member stays open, to tell the member of its removal. */
     private static final long REMOVED_LINK_SECONDS = 10;
 
-    /** The most links: one per possible member, and as many again for nodes not yet in the log. */
+    /** The most peer links: twice the member limit, to allow for nodes that are not members yet. */
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoop loop;
@@ -222,15 +222,15 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Adds the address that a peer advertises in its hello. This node's log may lack the peer, or
-     * have only its old address. Without the advertised address, this node could then neither reply
-     * nor fetch the rest of the log.
+     * Adds the address that a peer advertises in its hello. This node's log may have no address for
+     * the peer, or only an old one. This node then needs the advertised address to reply and to
+     * fetch the rest of the log.
      */
     void onHello(NodeId peer, String address) {
         linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
     }
 
-    /** Handles a peer that restarted at a new address. Its own log still has {@code from}. */
+    /** Handles a peer that restarted at a new address. The peer's log still lists {@code from}. */
     void moved(NodeId peer, String from, String to) {
         Optional<PeerLink> link = linkTo(peer, to);
         if (link.isEmpty()) return;
@@ -279,13 +279,13 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Handles a member's report that this node was removed. Connects to the members listed in the
-     * report, which this node's log may not know. This node's replicas of quorum keyspaces may
-     * still need to reach them.
+     * Handles a member's report that this node was removed. The report lists the members, and this
+     * node's log may lack some of them. This node connects to the listed members, because its
+     * replicas of quorum keyspaces may still need to reach them.
      */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
-        // Ignore the claim that this node was removed if this node's log says that the sender
-        // itself was removed, as after a recovery with --sole-survivor.
+        // Ignore the report if this node's log says that the sender was removed. That happens after
+        // a recovery with --sole-survivor.
         if (members.isRemoved(by)) return;
         isReportedRemoved = true;
         addresses.forEach(

@@ -164,7 +164,7 @@ record Handshake(
         return reason.endsWith(WAS_REMOVED);
     }
 
-    /** Whether a node's removal is committed. An unknown node may just be a new member. */
+    /** Whether a node's removal is committed. False for an unknown node: it may be a new member. */
     private boolean isRemoved(NodeId node) {
         EngineStatus now = status.get();
         return now.commitIndex() >= now.membersIndex() && now.members().isRemoved(node);

@@ -15,7 +15,7 @@ public final class NodeCertificateCheck implements ServerInterceptor {
 
     private static final Context.Key<String> NODE = Context.key("certified-node");
 
-    /** The node that the certificate of the call now starting names. Empty without TLS. */
+    /** The node named in the caller's certificate, for the current call. Empty without TLS. */
     static Optional<String> certifiedNode() {
         return Optional.ofNullable(NODE.get());
     }

@@ -46,9 +46,9 @@ final class PeerAddresses {
     }
 
     /**
-     * Records the address that the peer advertises, and returns whether it is new. A loopback
-     * address is ignored unless the peer is already known by one, because a remote node that
-     * listens on all interfaces may advertise it.
+     * Records the address that the peer advertises, and returns whether it is new. A remote node
+     * that listens on all interfaces may advertise a loopback address. So a loopback address is
+     * ignored, unless one of the peer's known addresses is loopback too.
      */
     boolean advertisedAt(Address address) {
         if (advertised.equals(Optional.of(address))) return false;

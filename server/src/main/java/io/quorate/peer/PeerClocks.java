@@ -27,7 +27,7 @@ public final class PeerClocks {
         return now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
     }
 
-    /** The monotonic time at which a ping is sent, which is later passed to {@link #add}. */
+    /** The current monotonic time. Read it when sending a ping, and pass it to {@link #add}. */
     synchronized long nowNanos() {
         return sinceBoot.getAsLong();
     }

@@ -16,9 +16,9 @@ public final class PeerCodec {
     }
 
     /**
-     * The wire form of a message, which shares the payloads' arrays.
+     * Encodes a message for the wire. The result shares the payloads' arrays, without a copy.
      *
-     * @throws IllegalArgumentException if the table lacks the message's kind
+     * @throws IllegalArgumentException if this codec does not know the message's kind
      */
     public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
         for (MessageKind<?> kind : kinds) {

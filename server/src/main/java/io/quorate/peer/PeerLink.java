@@ -138,8 +138,8 @@ final class PeerLink {
     /**
      * Opens a replacement stream when the connection stops taking new calls. Such a connection may
      * soon be closed, because its certificate is no longer trusted. Replacing the stream first
-     * keeps the link to the peer unbroken. After a break, the peer would assume that its leader is
-     * dead, and writes forwarded to a ring replica would not be retried.
+     * keeps the link to the peer unbroken. If the link broke, the peer would assume that its leader
+     * is dead. Also, writes that were forwarded to a ring replica would not be retried.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;
@@ -182,7 +182,7 @@ final class PeerLink {
             streamToOtherAddress(address).ifPresent(old -> old.end("it has moved"));
     }
 
-    /** The current stream, if it leads to another address. */
+    /** The current stream, if it is connected to an address other than the given one. */
     private Optional<Stream> streamToOtherAddress(Address address) {
         return stream.filter(open -> !open.to.equals(address));
     }

@@ -114,7 +114,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             }
         }
 
-        /** Answers a ping, unless the peer is not reading; this bounds the buffered bytes. */
+        /** Answers a ping. Drops it if the peer is not reading, so that answers cannot pile up. */
         private void pong(NodeId peer, long ping) {
             if (!responses.isReady()) return;
             responses.onNext(handshake.pong(peer, ping));

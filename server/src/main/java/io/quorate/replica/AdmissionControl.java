@@ -95,9 +95,9 @@ final class AdmissionControl {
     }
 
     /**
-     * Why this node cannot propose writes; empty if it can. Also empty on a follower that is
-     * overloaded or has a full disk, so that the consensus engine redirects the client to the
-     * leader.
+     * Why this node cannot propose writes; empty if it can. A follower does not report overload or
+     * a full disk here. The write then reaches the consensus engine, which redirects the client to
+     * the leader.
      */
     Optional<Failure> whyNotPropose() {
         if (stopping) return Optional.of(new Failure.ShuttingDown());
@@ -160,7 +160,8 @@ final class AdmissionControl {
 
     /**
      * Refuses a request because too many are in flight. If the request needs the leader and another
-     * node leads, the failure names that leader, so that the client does not keep retrying here.
+     * node leads, the failure names that leader. The client then retries at the leader, not at this
+     * node.
      */
     void refuse(ReplicaInput.Request request) {
         boolean needsLeader =

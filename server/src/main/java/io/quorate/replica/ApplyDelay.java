@@ -22,8 +22,8 @@ final class ApplyDelay {
     static final int BYTES_MAX = 32 << 10;
 
     /**
-     * Each entry counts as at least this many bytes, so the number of delayed entries stays far
-     * below the threshold of the apply-lag alert.
+     * Each entry counts as at least this many bytes toward the byte limit that ends the delay. This
+     * keeps the number of delayed entries far below the threshold of the apply-lag alert.
      */
     private static final int ENTRY_BYTES_MIN = 256;
 
@@ -31,7 +31,7 @@ final class ApplyDelay {
     private long bytesLeft;
     private long endNanos;
 
-    /** {@code isStateNeeded} says whether anything waits for committed entries to be applied. */
+    /** {@code isStateNeeded} tells whether anything is waiting for the state to be up to date. */
     ApplyDelay(BooleanSupplier isStateNeeded) {
         this.isStateNeeded = isStateNeeded;
     }
@@ -46,9 +46,9 @@ final class ApplyDelay {
     }
 
     /**
-     * Counts newly committed entries toward the delay's byte limit. Digest comparisons, cross-group
-     * transactions and non-command entries end the delay at once, because other members wait for
-     * their results.
+     * Counts newly committed entries toward the limit on bytes that may wait to be applied. Some
+     * entries end the wait at once, because other members need their results: digest comparisons,
+     * cross-group transactions and entries that are not commands.
      */
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {

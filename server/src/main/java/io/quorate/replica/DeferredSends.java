@@ -14,7 +14,7 @@ final class DeferredSends {
     private final ArrayDeque<Effect.SendOnceDurable> waiting = new ArrayDeque<>();
     private long durable;
 
-    /** Holds a message until its journal write is durable, or sends it at once if it is. */
+    /** Sends a message once the journal write that it depends on is durable, which may be now. */
     void add(Effect.SendOnceDurable deferred, Consumer<Effect.SendOnceDurable> send) {
         if (deferred.ticket() <= durable && waiting.isEmpty()) {
             send.accept(deferred);

@@ -45,16 +45,16 @@ final class DivergenceResolver implements Timed {
     private final Consumer<Input> engine;
 
     /**
-     * Leadership transfers that can start, because the entry that names the member whose state is
-     * kept has been applied.
+     * Leadership transfers that are ready to start. Each goes to the member whose state the
+     * operator chose to keep. A transfer is added once the log entry with that choice is applied.
      */
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index when the operator resolved a divergence by choosing this leader's state.
-     * Until the commit index advances, this node may send snapshots although that choice is not
-     * committed. Otherwise the commit could wait forever for a member that needs the snapshot
-     * before it can acknowledge.
+     * The commit index at the time when the operator chose this leader's state to resolve a
+     * divergence. Until the commit index advances, this node may send snapshots without waiting for
+     * that choice to commit. Waiting could deadlock: a member may need the snapshot before it can
+     * acknowledge the choice.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 
@@ -101,8 +101,8 @@ final class DivergenceResolver implements Timed {
     }
 
     /**
-     * Whether a leadership transfer resolves diverged replicas. The operator chooses which member's
-     * state to keep by transferring leadership to that member.
+     * Whether this leadership transfer is the operator's way to resolve a divergence. When replicas
+     * have diverged, the operator transfers leadership to the member whose state should be kept.
      */
     boolean isChoice(ReplicaInput.Transfer transfer) {
         if (!isDiverged() || !canRecordChoice()) return false;

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * Decides which commands a leader with a full disk still accepts: those that free space, and their
- * prerequisites. They run in the node's reserved disk space. A delete first needs space, to copy
- * the old values into the MVCC history. So deletes are refused while there is still room for a
- * compaction. An instance lasts one event loop turn.
+ * prerequisites. These commands use the node's reserved disk space. A delete first takes space, to
+ * copy the old values into the MVCC history. So when the reserve runs low, deletes are refused, and
+ * the rest is left for a compaction. An instance lasts one event loop iteration.
  */
 final class FullDiskPolicy {
 
@@ -102,9 +102,9 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
-            // These commands expire leases, and the history of the keys so deleted needs space. But
-            // they also purge the rows of deleted keyspaces, which frees space. So while a purge is
-            // pending, they count as needing no space.
+            // These commands delete the keys of expired leases, and recording those deletes takes
+            // space. But the same commands also free space, by purging the rows of deleted
+            // keyspaces. So they are allowed on a full disk while a purge is pending.
             case Command.Clock _, Command.ExpireLeases _ ->
                     state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
             case Command.RegisterClient _,

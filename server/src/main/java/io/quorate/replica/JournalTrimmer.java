@@ -143,20 +143,21 @@ final class JournalTrimmer {
 
     /**
      * Finds where the journal's tail begins. The tail is the newest bytes, which are kept for
-     * lagging members. Entries from before this process started all count as written at its start.
+     * lagging members. Entries written before this process started are treated as if they were
+     * written at startup.
      */
     private static final class Tail {
 
         /**
-         * The journal keeps a tail of the log for lagging members, and is trimmed only at marked
-         * entries. This is the number of marks in that tail. More marks make trimming more precise.
+         * The number of trim points (marks) in the log tail that the journal keeps for lagging
+         * members. The journal is trimmed only at a mark, so more marks make trimming more precise.
          */
         private static final int MARKS_PER_TAIL = 16;
 
         /**
-         * A member that is sent a snapshot also needs the log after it. For such a member, the
-         * journal keeps this many times the bytes that it keeps for an ordinary lagging member, and
-         * at least the snapshot's size.
+         * A member that receives a snapshot also needs the log entries after it. So for such a
+         * member, the journal multiplies its usual retention for a lagging member by this factor.
+         * It retains at least as many bytes as the snapshot has.
          */
         private static final int TAILS_RETAINED = 8;
 
@@ -170,7 +171,7 @@ final class JournalTrimmer {
         /** Entries up to this index are too old to keep for lagging members; 0 if unknown. */
         private long droppedIndex;
 
-        /** The last log index that is too old to keep, even for a member that gets a snapshot. */
+        /** Entries up to this index are too old to keep, even for a snapshot's receiver. */
         private long expiredIndex;
 
         Tail(long tailBytes) {
@@ -178,9 +179,9 @@ final class JournalTrimmer {
         }
 
         /**
-         * Counts an applied entry, and advances the indexes up to which the log may be trimmed.
-         * Keeps at least {@code snapshotBytes} of log, the size of the snapshot being sent, for its
-         * receiver.
+         * Counts an applied entry's bytes, and advances the indexes up to which the log may be
+         * trimmed. {@code snapshotBytes} is the size of the snapshot being sent. At least that much
+         * log is kept, so that the snapshot's receiver can catch up.
          */
         void applied(Entry entry, long snapshotBytes) {
             total += entry.bytes();

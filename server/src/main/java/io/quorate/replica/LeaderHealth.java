@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides when an unhealthy leader steps down. A leader is unhealthy if its disk is full, its store
- * is stalled or corrupt, or nothing commits although a majority responds (the followers may be
- * unable to write).
+ * Decides when an unhealthy leader steps down. A leader is unhealthy if its disk is full, or its
+ * store is stalled or corrupt. It is also unhealthy if nothing commits although a majority
+ * responds: the followers may be unable to write.
  *
- * <p>It still sends heartbeats, so no election would replace it, and it must transfer leadership
- * itself. If the reachable members lag too far for a transfer, it resigns, so that the others can
- * elect a leader. It pauses between attempts, so that leadership does not circle when no node is
- * healthier.
+ * <p>Such a leader still sends heartbeats, so no election would replace it. It must transfer
+ * leadership itself. If the reachable members lag too far for a transfer, the leader resigns, so
+ * that the others can hold an election. The leader pauses between attempts, so that leadership is
+ * not passed around endlessly when no node is healthier.
  */
 final class LeaderHealth {
 
@@ -114,8 +114,8 @@ final class LeaderHealth {
     }
 
     /**
-     * Called while this node is a follower. Keeps resetting the commit timeout, which detects a
-     * leader that commits nothing, so that it runs only while the node leads.
+     * Called while this node is a follower. Resets the commit timeout, so that the timeout can
+     * expire only while the node leads. The timeout detects a leader that commits nothing.
      */
     void follows(long nowNanos) {
         committedAtNanos = nowNanos;
@@ -133,7 +133,7 @@ final class LeaderHealth {
         return !isStateIntact.getAsBoolean() || isFull || isStoreStuck(nowNanos) || commitsNothing;
     }
 
-    /** What the leader should do now. A transfer or resignation is returned once per attempt. */
+    /** What the leader should do now. Each attempt to transfer or resign is returned only once. */
     Step next(long nowNanos, long term) {
         if (!isUnhealthy(nowNanos)) return Step.LEAD_ON;
         boolean transferFailed = hasTried && transferTerm == term;

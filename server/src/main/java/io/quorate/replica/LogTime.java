@@ -3,10 +3,10 @@ package io.quorate.replica;
 import java.util.OptionalLong;
 
 /**
- * The log time: the replicated clock by which leases and TTLs expire. A leader continues it from
- * the last time in its fully applied log, and adds its own monotonic time since then. So no other
- * node's clock is trusted, a leader change never brings a deadline closer, and time without a
- * leader does not count.
+ * The log time: the replicated clock by which leases and TTLs expire. A new leader applies its
+ * whole log, and takes the last time in it. From then on, it adds the time elapsed on its own
+ * monotonic clock. So the leader trusts no other node's clock, and a leader change never brings a
+ * deadline closer. Time without a leader does not count.
  */
 final class LogTime {
 
@@ -26,9 +26,9 @@ final class LogTime {
 
     /**
      * Advances the replicated clock. Called on a leader that has applied an entry of its own term
-     * or round. A Paxos leader can regain the lead in the same round, with timestamps that it
-     * proposed still unapplied. It then resumes from its own last reading, so the clock never goes
-     * back.
+     * or round. A Paxos leader can lose and regain the lead within one round. Some timestamps that
+     * it proposed may then still be unapplied. So the leader resumes from its own last clock
+     * reading, and the clock never goes back.
      *
      * @param appliedNanos the clock's value in the applied state
      */

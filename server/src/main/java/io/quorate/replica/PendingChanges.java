@@ -37,7 +37,7 @@ final class PendingChanges {
         return new Input.TransferLeadership(lastRequest, transfer.to());
     }
 
-    /** The engine's input for a leadership transfer that no caller waits for. */
+    /** Builds the consensus engine's input for a leadership transfer that no client requested. */
     Input internalTransfer(Optional<NodeId> to) {
         return new Input.TransferLeadership(++lastRequest, to);
     }

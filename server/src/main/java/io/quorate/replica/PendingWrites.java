@@ -63,7 +63,7 @@ final class PendingWrites {
         for (long request : requests) proposed.remove(request).failed(failure);
     }
 
-    /** Starts the timeout of the writes in the log, because this node has stopped leading. */
+    /** Called when this node stops leading. Starts a timeout for writes already in the log. */
     void leadershipEnded(long nowNanos) {
         if (byIndex.isEmpty()) return;
         long until = nowNanos + TIMEOUT_NANOS;

@@ -37,16 +37,16 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * The most time-dependent writes, such as TTL puts, that a batch may have for each timestamp
-     * entry in it. Keys expire only when a timestamp entry is applied, and one such entry can
-     * expire twice this many keys. So expiry keeps up however large a batch gets. Each TTL put in a
-     * transaction counts as one write.
+     * The most time-dependent writes, such as TTL puts, per timestamp entry in a batch. Each TTL
+     * put in a transaction counts as one write. Keys expire only when a timestamp entry is applied,
+     * and each such entry can expire twice this many keys. So keys can expire faster than they are
+     * added, however large a batch gets.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
     /**
-     * How many leases and client sessions may be created beyond the node's limit. Only users who
-     * hold few may use this reserve, so that one user cannot block the others.
+     * How many leases and exactly-once clients may be created beyond the node's limit. This reserve
+     * is only for users who own few leases and clients, so that one user cannot block the others.
      */
     private static final int RESERVE_FOR_OTHERS = 256;
 
@@ -65,8 +65,8 @@ final class ProposalQueue implements Timed {
     private int internal;
 
     /**
-     * The number of lease renewals in flight while the disk is full. They do not count against the
-     * limit that a full disk puts on deletes in flight.
+     * The number of lease renewals in flight while the disk is full. A full disk limits how many
+     * deletes may be in flight, and renewals do not count toward that limit.
      */
     private int renewals;
 
@@ -150,10 +150,10 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * The writes to propose at the end of the turn; empty if there are none.
+     * The writes to propose at the end of this event loop iteration; empty if there are none.
      *
-     * @param error why this node cannot propose. All queued writes fail with it, except that a full
-     *     disk still accepts writes that free space
+     * @param error why this node cannot propose. All queued writes fail with this error. The
+     *     exception is a full disk: writes that free space are still proposed
      */
     Optional<Input.Propose> propose(long nowNanos, Optional<Failure> error) {
         logTime.update(nowNanos);
@@ -181,8 +181,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Fails the writes, and returns those that it spares. If the reason is overload, it spares
-     * writes that end a transaction, so that other groups can release their locks.
+     * Fails the writes, and returns any that it did not fail. On overload, writes that end a
+     * transaction are not failed, so that other groups can release their locks.
      */
     private List<ReplicaInput.Write> refuse(List<ReplicaInput.Write> writes, Failure why) {
         List<ReplicaInput.Write> left = new ArrayList<>();
@@ -200,9 +200,9 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Returns the writes that may be proposed, in order, and fails the others. A timestamp entry
-     * goes first if any write depends on the time. Writes are checked in order, because a write
-     * must fail if one that has to precede it was refused.
+     * Returns the writes that may be proposed, in order, and fails the others. If any write depends
+     * on the time, a timestamp entry is put first. Writes are checked in order, because refusing
+     * one write must also fail the later writes that depend on it.
      */
     private List<ReplicaInput.Write> admitted(
             long nowNanos, List<ReplicaInput.Write> writes, Optional<FullDiskPolicy> reserve) {
@@ -274,8 +274,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Refuses a new lease or client beyond the node-wide limit. Each group also has its own limit,
-     * but all groups share the heap.
+     * Refuses a new lease or client registration if the node-wide limit is reached. The per-group
+     * limits are not enough, because all groups share one heap.
      */
     private Optional<Failure> whyNoLease(Bytes command) {
         if (state.leasesAndClients() < leases.capacity()) return Optional.empty();

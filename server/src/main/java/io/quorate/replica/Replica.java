@@ -94,8 +94,8 @@ public final class Replica implements GroupReplica {
     private long nowNanos;
 
     /**
-     * The version of the users and roles for which this replica last requested a flush of the
-     * store. A newer version triggers another flush, so that a restart cannot undo it.
+     * The version of the users and roles when this replica last requested a flush of the store.
+     * Each newer version triggers a flush, so that a restart cannot bring back older permissions.
      */
     private long durableRights;
 
@@ -451,9 +451,9 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Whether the promotion of a standby site forbids this node to campaign. Either the node is cut
-     * off from its group for the promotion, or its log still lacks the new membership and so lists
-     * voters that no longer count.
+     * Whether the promotion of a standby site forbids this node to campaign. It does while the node
+     * is isolated from its group for the promotion. It also does until the node's log has the new
+     * membership, because the old one lists voters that no longer count.
      */
     private boolean mustNotLead() {
         return site.isIsolated() || engineView.members().epoch() < site.epoch();
@@ -528,7 +528,7 @@ public final class Replica implements GroupReplica {
         ports.outbox().send(group, deferred.to(), deferred.message());
     }
 
-    /** Applies committed entries, but only so many per turn that heartbeats are not delayed. */
+    /** Applies committed entries. Limits the work per turn, so that heartbeats are not delayed. */
     private void apply() {
         while (mayApply() && applier.isDue(nowNanos)) {
             long epoch = state.epoch();
@@ -699,7 +699,7 @@ public final class Replica implements GroupReplica {
             return snapshots.isReceiving();
         }
 
-        /** Stops serving from the seemingly corrupt state until it is replaced or found intact. */
+        /** Stops serving, as the state seems corrupt, until it is replaced or found intact. */
         @Override
         public void quarantined() {
 

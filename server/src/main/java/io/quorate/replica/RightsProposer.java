@@ -8,10 +8,10 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
 
 /**
- * Copies the users and permissions from group 1, the metadata group, into another group's log. The
- * other group's leader proposes the copy, ahead of all queued commands, as soon as its node sees a
- * newer version in group 1. So a command is never checked against older permissions than the node
- * had when it accepted the command.
+ * Copies the users and permissions from group 1, the metadata group, into another group's log. That
+ * group's leader proposes a copy as soon as its node sees a newer version in group 1. The copy goes
+ * ahead of all queued commands. So a command is checked against permissions at least as new as
+ * those that the node knew when the command arrived.
  */
 final class RightsProposer {
 

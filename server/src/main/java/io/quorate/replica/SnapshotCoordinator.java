@@ -36,9 +36,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     interface Owner extends SnapshotSender.Owner, SnapshotReceiver.Owner {
 
         /**
-         * Whether a member must not get this node's snapshot. That is so if the replicas' states
-         * have diverged, and one more copy could make this node's state the majority, though it may
-         * be the corrupt one.
+         * Whether a member must not get this node's snapshot. True if the replicas' states have
+         * diverged and one more copy could give this node's state a majority. That is unsafe,
+         * because this node's state may be the corrupt one.
          */
         boolean isWithheldFrom(NodeId member);
 
@@ -66,10 +66,10 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /** The members whose snapshot awaits a transfer slot, or is withheld as replicas diverged. */
+    /** Members that wait for a snapshot: too many transfers are running, or replicas diverged. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
-    /** The members denied a snapshot due to divergence, so that each denial is logged once. */
+    /** The members denied a snapshot because replicas diverged. Used to log each denial once. */
     private final SortedSet<NodeId> withheld = new TreeSet<>();
 
     private long nowNanos;
@@ -107,8 +107,8 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     }
 
     /**
-     * Aborts the snapshot transfers that are unsafe after replicas have diverged, because a copy
-     * could give this node's possibly wrong state a majority.
+     * Aborts the outgoing snapshot transfers that are unsafe after the replicas have diverged. This
+     * node's state may be the corrupt one, and one more copy could make it the majority's state.
      */
     void stopWithheld() {
         sending.stop(owner::isWithheldFrom, DIVERGED);
@@ -141,9 +141,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // An offer from another site must wait a while, in case this site can supply the snapshot.
-        // Call defers() even during a transfer within this site, so that the wait keeps counting
-        // and does not start over if that transfer fails.
+        // Delay a snapshot offer from another site, in case this site can supply the snapshot. Call
+        // defers() even during a transfer within this site, because the call keeps the delay's
+        // timer running. Otherwise the delay would start over if that transfer failed.
         boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
         if (!isReceiving()) {
             if (!defers) return false;
@@ -211,8 +211,8 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     }
 
     /**
-     * Serves a member's snapshot request. If no transfer slot is free or the state is not new
-     * enough yet, the member's next request tries again.
+     * Serves a member's request for a snapshot. Sends no snapshot if too many transfers are
+     * running, or if this node's state is not new enough yet. The member will ask again.
      */
     private void serve(NodeId member, long afterIndex) {
         OptionalLong index = owner.sendableIndex();

@@ -19,16 +19,17 @@ import java.util.function.LongSupplier;
  */
 public final class FairReadScheduler {
 
-    /** The time a loop pass may spend reading from clients. Grows if other work slows passes. */
+    /** The time budget for client reads per event loop pass. It grows when passes are slow. */
     private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The most time that one pass of the event loop may spend reading from clients. */
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait to be read, one pass of the event loop may read them for 1/n of the
-     * previous pass's duration, where n is this divisor. With a fixed time, a loop that is slow for
-     * other reasons would read each client so rarely that the client would seem to be gone.
+     * Limits the time that one event loop pass spends reading from clients, while clients are
+     * queued. The limit is the previous pass's duration divided by this number. With a fixed limit,
+     * a loop that is slow for other reasons would read each client so rarely that the client would
+     * look dead.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
@@ -80,7 +81,7 @@ public final class FairReadScheduler {
     /** Controls when one connection is read. */
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
-        /** Allocates read buffers. A read fills one, or several if the connection had to wait. */
+        /** Allocates buffers. A read fills one buffer, or several after waiting for its turn. */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 
         private ChannelConfig connection;

@@ -7,14 +7,15 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes the connection of a client that sends nothing, not even the response to a ping. The time
- * in which the client waits for {@link FairReadScheduler} does not count. On the loop.
+ * Closes the connection of a client that sends nothing, not even the response to a ping. While
+ * {@link FairReadScheduler} pauses reading from a client, that client does not count as idle. Runs
+ * on the event loop.
  */
 public final class IdleClientCloser extends IdleStateHandler {
 
     /**
-     * The idle timeout is split into this many periods, and a connection closes after that many
-     * idle ones. A period does not count if the server has paused reading from the client.
+     * The idle timeout is split into this many periods. A connection closes after this many idle
+     * periods in a row. A period does not count if the server has paused reading from the client.
      */
     private static final int PERIODS = 5;
 

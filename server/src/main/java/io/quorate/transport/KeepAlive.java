@@ -20,16 +20,17 @@ public record KeepAlive(Duration idleTime, Duration timeout, Duration pingInterv
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
-     * The settings for the client port. gRPC sends pings, but leaves it to {@link IdleClientCloser}
-     * to close dead connections. An overloaded member may be slow to read a ping's response, and
-     * gRPC would then close a healthy connection.
+     * The settings for the client port. gRPC sends the pings, but its timeout is so long that
+     * {@link IdleClientCloser} closes dead connections instead. With a short timeout, gRPC would
+     * close a healthy connection when an overloaded member is slow to read a ping's response.
      */
     public static final KeepAlive FOR_CLIENTS =
             new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);
 
     /**
-     * A peer connection without a stream is closed after this time, because it occupies a slot that
-     * a member needs. A member opens its stream at once and keeps it open.
+     * A connection to the peer port is closed after this long without a stream. It uses up one of
+     * the limited connections that members need. A real member opens its stream at once and keeps
+     * it open.
      */
     public static final long PEER_IDLE_SECONDS_MAX = 10;
 

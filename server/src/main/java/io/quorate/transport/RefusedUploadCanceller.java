@@ -8,11 +8,11 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 
 /**
- * Resets a stream whose request is already refused, so that the client stops sending it (RFC 9113,
- * 8.1). gRPC would let it send the rest: a retrying client would pile up requests in its own
- * memory, and the overloaded member would have to read them all. The reset follows the call's
- * responses and status, so the client still gets those. One for each connection; runs on the event
- * loop.
+ * Resets a stream whose request is already refused, so that the client stops sending the request
+ * (RFC 9113, 8.1). gRPC alone would let the client send the rest. A retrying client would then pile
+ * up requests in its own memory, and the overloaded member would have to read them all. The reset
+ * is sent after the call's responses and status, so the client still gets those. Each connection
+ * has one instance, which runs on the event loop.
  */
 public final class RefusedUploadCanceller extends ChannelInboundHandlerAdapter {
 

@@ -23,7 +23,7 @@ import io.quorate.wire.Address;
 
 import java.util.Optional;
 
-/** Uses epoll sockets if available, else NIO. They must be of the same kind as the event loop. */
+/** Chooses epoll if available, else NIO. Sockets and their event loop must use the same one. */
 public final class Sockets {
 
     /** How long sent bytes may stay unacknowledged before a peer's connection counts as broken. */

@@ -6,7 +6,7 @@ import java.util.List;
  * The result of a committed change to users or roles.
  *
  * @param laggingKeyspaces the keyspaces whose consensus groups had not stored the change after two
- *     seconds. The old permissions may apply in each until its group has a leader that knows the
- *     change
+ *     seconds. In such a keyspace, the old permissions may apply until its group has a leader that
+ *     knows the change
  */
 public record AccountsResult(Header header, List<String> laggingKeyspaces) implements CallResult {}

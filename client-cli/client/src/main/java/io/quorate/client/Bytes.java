@@ -76,8 +76,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * The least key that is greater than every key with these bytes as prefix; {@link #EMPTY} if
-     * there is none, which as the end of a range means no end.
+     * The least key that is greater than every key with these bytes as prefix. Returns {@link
+     * #EMPTY} if there is no such key; a range with an empty end has no upper bound.
      */
     public Bytes prefixEnd() {
         byte[] array = toArray();

@@ -23,7 +23,7 @@ final class CacheFeed {
     /** The longest pause before the cache retries a failed check that it is still up to date. */
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** The first backoff after a failed load. It doubles, because each load reads all keys. */
+    /** The first backoff after a failed cache load. Later ones double, as a load reads all keys. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -33,9 +33,9 @@ final class CacheFeed {
 
     /**
      * The reason that is logged when the cache reloads because its watch broke. The cache never
-     * resumes a watch, because the cluster may have restarted meanwhile and reused the revisions of
-     * lost writes, which the client cannot detect. That happens when one backup is restored twice,
-     * or when release 0.3.0 recovers from a lost majority.
+     * resumes a watch. The cluster may have restarted meanwhile and reused the revisions of lost
+     * writes, and the client could not detect that. Revisions are reused when one backup is
+     * restored twice, or when release 0.3.0 recovers from a lost majority.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
 

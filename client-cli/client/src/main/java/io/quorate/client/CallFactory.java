@@ -324,9 +324,9 @@ record CallFactory(
     }
 
     /**
-     * Creates a call to the keyspace's group. Normally the group is first looked up on the event
-     * loop ({@link #lookedUp}). That is skipped if the options name group 1, and the client does
-     * not still have to register there for exactly-once writes.
+     * Creates a call to the keyspace's group. Normally the event loop first looks up the group
+     * ({@link #lookedUp}). The lookup is skipped if the options name group 1. A client that uses
+     * exactly-once writes must also be registered in group 1 already.
      */
     LoopTask routed(
             RoutingMode mode,

@@ -58,7 +58,7 @@ final class CallFutures {
         }
     }
 
-    /** The failure itself, which a dependent stage of a future wraps in another exception. */
+    /** The original failure, without the CompletionException that a future may wrap around it. */
     static Throwable unwrapped(Throwable failure) {
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }

@@ -3,8 +3,9 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * How a membership change, or stopping some members, would affect each consensus group and quorum
- * keyspace, by ascending number. The check takes no lock, so the result may soon be stale.
+ * The effect that a membership change, or stopping some members, would have. Lists each consensus
+ * group and quorum keyspace, sorted by group number. The check takes no lock, so the result may
+ * soon be stale.
  */
 public record CheckResult(Header header, List<Impact> impacts) implements CallResult {
 

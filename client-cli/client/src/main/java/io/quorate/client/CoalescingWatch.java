@@ -72,7 +72,7 @@ public final class CoalescingWatch implements AutoCloseable {
         return why == Reason.COMPACTED || why == Reason.WRONG_CLUSTER;
     }
 
-    /** Starts reading all keys, linearizably, so that the state includes every delivered change. */
+    /** Starts reading all keys. The read is linearizable, so it includes every delivered change. */
     private void beginState() {
         hasPage = false;
         RangePages pages = client.linearizable().pages(range(query.keys()));

@@ -30,7 +30,8 @@ public record Grant(Right right, String keyspace, Keys keys) {
     }
 
     /**
-     * A right on keys. It ends with its keyspace, and does not pass to a new one of that name.
+     * A right on keys. The grant ends when its keyspace is deleted. A new keyspace with the same
+     * name does not inherit the grant.
      *
      * @throws IllegalArgumentException if the right is cluster-wide
      */

@@ -29,7 +29,7 @@ public record GroupStatus(
         List<String> voters,
         String whyBehind) {
 
-    /** The status of a group whose membership matches the cluster's. */
+    /** Creates the status of a group that has caught up with the cluster's membership changes. */
     public GroupStatus(
             int number,
             String keyspace,

@@ -52,9 +52,9 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock. Never throws a {@link KvException}, which would look as if the work under
-     * the lock had failed: a lock that cannot be released ends with its lease. {@link #release}
-     * says whether it worked.
+     * Releases the lock. If that fails, the lock ends when its lease expires. This never throws a
+     * {@link KvException}, which would look as if the work under the lock had failed. Use {@link
+     * #release} to learn whether the release worked.
      */
     @Override
     public void close() {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /** Caches the last response's causal context for each key a session used recently. Thread-safe. */
 final class KeyContextCache {
 
-    /** The most keys whose contexts are cached. The next put of an evicted key adds a sibling. */
+    /** The most keys with a cached causal context. After eviction, a put creates a sibling. */
     private static final int KEYS_MAX = 1_024;
 
     private record Place(String keyspace, Bytes key) {}

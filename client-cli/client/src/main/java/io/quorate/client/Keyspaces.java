@@ -181,8 +181,8 @@ public final class Keyspaces {
     }
 
     /**
-     * Prepares a request that describes the client's own keyspace. It goes to the keyspace's group
-     * if the client has cached that, and otherwise to group 1.
+     * Prepares a request for the description of the client's own keyspace. The request goes to the
+     * keyspace's group if the client has cached which group that is, and otherwise to group 1.
      */
     PreparedCall<KeyspaceResult> describeOwn() {
         return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));

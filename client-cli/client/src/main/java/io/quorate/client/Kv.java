@@ -36,7 +36,7 @@ public sealed interface Kv permits KvClient, Session {
     /** Stores a value under a key. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value);
 
-    /** Stores a value under a key that is removed when a granted lease ends; lease 0 means none. */
+    /** Stores a value. The key is removed when the given lease ends; lease 0 means none. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, long lease);
 
     /** Puts a key that expires after {@code ttl} (1 second to 30 days) unless it is put again. */

@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * An in-process cache of the keys with one prefix. A read shows one revision, which includes every
- * write acknowledged longer ago than the staleness bound. A read goes to the cluster when the cache
- * cannot promise that, when the key is outside the prefix, and while the keys exceed the memory
- * limit.
+ * An in-process cache of the keys with one prefix. Each read shows one revision, and lags by at
+ * most the staleness bound: it includes every write acknowledged before then. If the cache cannot
+ * promise that, the read goes to the cluster. So does a read of a key outside the prefix, and every
+ * read while the keys exceed the memory limit.
  *
- * <p>Reads keep the guarantees of a session: the cache's {@linkplain #session own}, or {@linkplain
- * #in another}. Thread-safe.
+ * <p>Reads keep the guarantees of a session: either the cache's {@linkplain #session own session},
+ * or {@linkplain #in another one}. Thread-safe.
  */
 public final class KvCache implements AutoCloseable {
 
@@ -44,7 +44,7 @@ public final class KvCache implements AutoCloseable {
      */
     public record Stats(long hits, long misses, long bytes, boolean isServing) {}
 
-    /** What a cache shares with its views for other sessions. */
+    /** The state that a cache shares with its views. Each view reads for another session. */
     private record Shared(
             KvClient client,
             Keys.Range prefix,
@@ -85,7 +85,7 @@ public final class KvCache implements AutoCloseable {
                 false);
     }
 
-    /** The session of this cache's reads. They see writes made through this session at once. */
+    /** The cache's session. Reads from the cache see this session's writes at once. */
     public Session session() {
         return session;
     }
@@ -153,9 +153,9 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // The response may be from another cluster or epoch than the session, as after a restore.
-        // If the caller supplied the session, repeat the read with it, so that the server rejects
-        // its token. If the session is the cache's own, reset it.
+        // After a restore, say, the response's cluster or epoch may differ from the session
+        // token's. If the caller supplied the session, repeat the read in that session, so that the
+        // server rejects the token. If the cache created the session, reset the session.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -163,9 +163,9 @@ public final class KvCache implements AutoCloseable {
     }
 
     /**
-     * Serves a cache miss from the cluster, at the oldest revision that meets both the staleness
-     * bound and the session's guarantees. After a read of the newest revision, the session would
-     * demand data newer than the cache has, so its next read would miss too.
+     * Serves a cache miss from the cluster. Reads at the oldest revision that meets both the
+     * staleness bound and the session's guarantees. Reading the newest revision instead would move
+     * the session ahead of the cache, so the session's next read would miss too.
      */
     private <T extends CallResult> Optional<T> readAtFloor(Header fresh, Function<Kv, T> read) {
         OptionalLong floor = session.floorOf(fresh);
@@ -186,7 +186,7 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /** Whether a read found nothing because its revision predates the keyspace's re-creation. */
+    /** Whether a read is empty because it saw a revision from before the keyspace was recreated. */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())

@@ -295,7 +295,7 @@ public final class KvClient implements Kv, AutoCloseable {
         try {
             calls.reach(RoutingMode.KNOWN, enrolled).await();
         } catch (KvException why) {
-            // A keyspace may be created later; the client then registers at its first write.
+            // Ignore a missing keyspace. Once it exists, the first write registers the client.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
         }
         return new KvClient(calls.with(options, enrolled), heldLeases, true);
@@ -351,12 +351,12 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * Watches changes for reactive code. Each subscriber has a watch of its own, which begins when
-     * it subscribes. The first update says that the watch has begun.
+     * Watches changes, for reactive code. Each subscriber gets its own watch, which begins when it
+     * subscribes. The first update says that the watch has begun.
      *
-     * <p>The client asks the member for more only when the subscriber has taken what came and has
-     * requested more. So a slow subscriber misses nothing. The watch ends with {@code onError} for
-     * the reasons for which {@link Watch#next} throws.
+     * <p>The client fetches more updates only when the subscriber has taken the earlier ones and
+     * has requested more. So a slow subscriber misses nothing. The watch ends with {@code onError}
+     * in the cases in which {@link Watch#next} would throw.
      */
     public Flow.Publisher<WatchUpdate> watchPublisher(WatchQuery query) {
         return Publishers.watch(this, query);
@@ -409,10 +409,11 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * A view of this client that is bound to one member, for calls that take an address, such as
-     * {@link #statusAsync} and those of {@link #snapshotsOf}. Only that member answers them. If it
-     * is not at the given address, the client reaches it through the other endpoints. The view
-     * shares this client's connections, as with {@link #with}.
+     * A view of this client that is bound to one member. It affects calls that take an address,
+     * such as {@link #statusAsync} and the calls of {@link #snapshotsOf}. Only the bound member
+     * answers those calls. If that member is not at the call's address, the client reaches it
+     * through the other endpoints. The view shares this client's connections, as with {@link
+     * #with}.
      *
      * @throws IllegalArgumentException if the id is empty
      */
@@ -431,7 +432,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Transactions(this);
     }
 
-    /** Shows the sites of the cluster, and makes the members of a standby site the voters. */
+    /** The API to list the cluster's sites, and to make a standby site's members the voters. */
     public Standby standby() {
         return new Standby(this);
     }
@@ -466,7 +467,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new History(this);
     }
 
-    /** Takes locks. Each has a fence that can protect writes. */
+    /** The API for distributed locks. Each lock has a fencing token that can protect writes. */
     public Locks locks() {
         return new Locks(this, Locks.TTL_DEFAULT);
     }
@@ -502,12 +503,13 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * Releases the locks and leaderships that this client holds, for at most one second. Then ends
-     * the outstanding calls, whose callers get an exception, and closes the connections. On the
-     * client's event loop, this method returns at once and the client closes afterwards.
+     * Releases the locks and leaderships that this client holds, waiting at most one second. Then
+     * ends the outstanding calls, whose callers get an exception, and closes the connections. On
+     * the client's event loop, this method returns at once and the client closes afterwards.
      *
-     * <p>Only the client that {@link Builder#build} or {@link #of} made closes them. On a client
-     * that was derived from it, as by {@link #with} or {@link #keyspace}, this does nothing.
+     * <p>This works only on a client that {@link Builder#build} or {@link #of} returned. On a
+     * derived client, such as one from {@link #with} or {@link #keyspace}, this method does
+     * nothing.
      */
     @Override
     public void close() {
@@ -555,7 +557,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return CallFutures.result(call.get());
     }
 
-    /** Runs a task on the client's event loop, later; never if it is closed by then. */
+    /** Runs a task on the event loop after a delay, unless the client is closed by then. */
     void schedule(long nanos, Runnable task) {
         core.loop.schedule(nanos, task);
     }

@@ -44,7 +44,7 @@ final class LeaseKeepAlive {
         this.client = client;
         this.id = id;
         this.purpose = "The lease " + id;
-        // Round down to milliseconds as the cluster does, so as never to outlast the lease.
+        // Round down to milliseconds like the cluster, so the client never overestimates the TTL.
         this.ttlNanos = TimeUnit.MILLISECONDS.toNanos(TimeUnit.MILLISECONDS.convert(ttl));
     }
 

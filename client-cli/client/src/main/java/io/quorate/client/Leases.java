@@ -110,7 +110,10 @@ public final class Leases {
         return call(CallKind.LINEARIZABLE_READ, method, request, Wire::leases).await();
     }
 
-    /** Prepares a request about leases. It names no keyspace, so its group is looked up first. */
+    /**
+     * Prepares a lease request. Such a request carries no keyspace name for the server to route by,
+     * so the client first looks up the keyspace's group.
+     */
     private <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> call(
             CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         return client.calls.request(RoutingMode.KNOWN, kind, method, request, reader);

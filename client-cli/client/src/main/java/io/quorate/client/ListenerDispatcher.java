@@ -8,8 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Dispatches the calls of one user's listener, one after the other and never on the event loop. If
- * the listener throws, this ends its source, and passes the reason to the listener. Thread-safe.
+ * Calls one of the application's listeners, one call at a time and never on the event loop. If the
+ * listener throws, the dispatcher stops the source of events, and tells the listener why.
+ * Thread-safe.
  */
 final class ListenerDispatcher {
 

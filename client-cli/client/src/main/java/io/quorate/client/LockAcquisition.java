@@ -199,10 +199,10 @@ final class LockAcquisition {
     }
 
     /**
-     * Whether the lock request may have failed because its lease is in the wrong group. If the
-     * keyspace was recreated in another group, the client may still route it to group 1, the
-     * default group. That group grants the lease, as a lease request names no keyspace, but refuses
-     * the lock.
+     * Whether the lock request may have failed because its lease is in the wrong group. After a
+     * keyspace is recreated in another group, the client may still send its requests to group 1.
+     * Group 1 grants the lease, because a lease request names no keyspace. It then refuses the
+     * lock, because it does not hold the keyspace.
      */
     private boolean isLeaseMisplaced(Throwable failure) {
         return createRevision == 0

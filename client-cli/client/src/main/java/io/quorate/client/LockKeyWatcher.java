@@ -32,7 +32,7 @@ final class LockKeyWatcher implements WatchCall.Sink {
         this.lease = lease;
     }
 
-    /** Starts to watch a lock's key, and gives up the lease when the key is gone. */
+    /** Starts to watch a lock's key. When the key is gone, the client gives up the lock's lease. */
     static void start(KvClient client, Fence fence, LeaseKeepAlive lease) {
         var place = new LockKeyWatcher(client, fence, lease);
         client.execute(() -> place.watchFrom(fence.createRevision() + 1));

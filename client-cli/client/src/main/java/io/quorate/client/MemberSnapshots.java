@@ -79,8 +79,9 @@ public final class MemberSnapshots {
     }
 
     /**
-     * Whether the member is a serving replica of this quorum keyspace, and has all writes that the
-     * session token {@code seen} covers in it. The client must be bound to the keyspace's group.
+     * Whether the member is a serving replica of this quorum keyspace, and is up to date with the
+     * session token {@code seen}. That means it has all of the keyspace's writes that the token
+     * covers. The client must be bound to the keyspace's group.
      */
     public CompletableFuture<Boolean> holds(String keyspace, Token seen) {
         RequestOptions alone =

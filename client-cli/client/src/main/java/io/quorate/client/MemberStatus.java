@@ -52,7 +52,7 @@ public record MemberStatus(
         String buildCommit)
         implements CallResult {
 
-    /** A status without the last term, the problems and the build commit. */
+    /** Creates a status without {@code lastTerm}, {@code problems} and {@code buildCommit}. */
     public MemberStatus(
             String address,
             Header header,
@@ -214,8 +214,8 @@ public record MemberStatus(
         /** The member has not answered in time. It counts as alive again as soon as it answers. */
         DEAD,
         /**
-         * Nothing is known yet, or the observing or the observed member runs a release without
-         * failure detection.
+         * Nothing is known yet. Also used if the observing member or the observed member runs a
+         * release without failure detection.
          */
         UNKNOWN
     }
@@ -237,18 +237,19 @@ public record MemberStatus(
     }
 
     /**
-     * A member, as the member that answers sees it.
+     * One member (the peer), as seen by the member that answered the status request.
      *
-     * @param clientAddress empty until the two have been connected
-     * @param connected whether the member that answers has a live connection to it
-     * @param matchIndex from a leader: the highest index known to be durable on it, else 0
-     * @param standing its membership status until the current membership change is complete
-     * @param next its status after that change; equal to {@code standing} if there is none
-     * @param incarnation a random number that names its data directory; 0 until the two have been
-     *     connected
-     * @param clock its clock offset; empty with fewer than three members, and until a majority's
-     *     clocks were read
-     * @param zone empty if it has none
+     * @param clientAddress empty until the two members have been connected
+     * @param connected whether the answering member has a live connection to the peer
+     * @param matchIndex the highest index known to be durable on the peer; 0 unless the answering
+     *     member leads
+     * @param standing the peer's membership status until the current membership change is complete
+     * @param next the peer's status after that change; equal to {@code standing} if there is none
+     * @param incarnation a random number that names the peer's data directory; 0 until the two
+     *     members have been connected
+     * @param clock the peer's clock offset; empty with fewer than three members, and until a
+     *     majority's clocks were read
+     * @param zone empty if the peer has none
      */
     public record Peer(
             String id,

@@ -58,9 +58,9 @@ public final class MultiTxnResult implements CallResult {
     }
 
     /**
-     * The header of each part by keyspace, in the order of the parts. It has the revision that the
-     * part made, or read if it changed nothing. After a failed compare, only that compare's
-     * keyspace is present.
+     * The header of each part by keyspace, in the order of the parts. A header has the revision
+     * that its part wrote. If the part changed nothing, the header has the revision that the part
+     * read. After a failed compare, only that compare's keyspace is present.
      */
     public Map<String, Header> headers() {
         return Collections.unmodifiableMap(headers);

@@ -101,8 +101,8 @@ public final class Observation implements AutoCloseable {
     }
 
     /**
-     * Handles the end of the watch. After a compaction or a restore it starts over, since a new
-     * read finds the leader without the lost history. Other errors end the observation.
+     * Handles the end of the watch. After a compaction or a restore, the observation starts over by
+     * reading the current leader, which needs no history. Other errors end the observation.
      */
     private void watchEnded(KvException why) {
         if (!CoalescingWatch.isStateNew(why.reason()) || isOver) {

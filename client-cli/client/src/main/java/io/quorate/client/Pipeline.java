@@ -42,8 +42,8 @@ public final class Pipeline implements AutoCloseable {
     private static final int OPERATION_BYTES = 64;
 
     /**
-     * The most key and value bytes charged to one operation, so that even an oversized one fits
-     * within the limit on unanswered bytes.
+     * The most key and value bytes that one operation counts toward the pipeline's limit on
+     * unanswered bytes. With this cap, even an oversized operation fits within that limit.
      */
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 

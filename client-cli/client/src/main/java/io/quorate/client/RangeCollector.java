@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Collects the pages of a range into one result: the keys, or their number. If the range breaks
- * midway, the collection starts again.
+ * Collects the pages of a range read into one result: the keys, or their count. If the read breaks
+ * off midway, the collection starts again.
  */
 final class RangeCollector<T> implements RangeCall.Sink {
 
@@ -67,8 +67,8 @@ final class RangeCollector<T> implements RangeCall.Sink {
     }
 
     /**
-     * Delivers the collected range. Checks the size again: a range that is too large gets
-     * cancelled, but may end before that takes effect.
+     * Delivers the collected range, after checking its size again. The call is cancelled when the
+     * range grows too large, but the call may finish before the cancellation takes effect.
      */
     @Override
     public void ended() {

@@ -140,7 +140,7 @@ public final class RequestOptions {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
-    /** A copy with which a delete that has no causal context first asks the server for one. */
+    /** A copy of these options. A delete without a causal context will fetch one first. */
     RequestOptions askingForContext() {
         return with(context.getQuorum().toBuilder().setContextFirst(true).build());
     }
@@ -156,8 +156,8 @@ public final class RequestOptions {
     }
 
     /**
-     * The consistency level of reads; linearizable if none was set. Without a set level, a quorum
-     * keyspace does a quorum read of R replicas instead.
+     * The consistency level of reads; linearizable if none was set. Quorum keyspaces have another
+     * default: if no level was set, they read from R replicas.
      */
     public Consistency consistency() {
         return consistency.orElse(Consistency.LINEARIZABLE);
@@ -207,8 +207,8 @@ public final class RequestOptions {
     }
 
     /**
-     * The request context for a quorum keyspace. The member's timeout is half the call's remaining
-     * time, so that the client learns a write's outcome before its own timeout.
+     * The request context for a quorum keyspace. It gives the server half the call's remaining time
+     * as a timeout, so that the client learns a write's outcome before the call times out.
      */
     RequestContext inRing(long deadlineNanos) {
         var asked = context.toBuilder();

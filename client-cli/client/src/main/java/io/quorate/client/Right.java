@@ -14,7 +14,7 @@ public enum Right {
     OBSERVE,
     /** Changes of members, leaders and keyspaces, and compaction. Includes {@link #OBSERVE}. */
     OPERATE,
-    /** Snapshots, which hold everything. Includes {@link #OBSERVE}. */
+    /** The right to take snapshots, which contain all data. Includes {@link #OBSERVE}. */
     BACKUP,
     /** Everything, including changes to users and roles. */
     ROOT,

@@ -60,7 +60,7 @@ public record Ring(
                 Optional.empty());
     }
 
-    /** Creates a ring in which no unreachable replica holds up a join or a leave. */
+    /** Creates a ring whose {@code awaited} list of unreachable replicas is empty. */
     public Ring(
             int copies,
             int r,

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A change of a quorum keyspace's replica count, R, W or replicas. An empty field keeps its
- * setting; an R or W that was set to "majority" then follows the new replica count.
+ * A change of a quorum keyspace's replica count, R, W or replicas. An empty field leaves its
+ * setting unchanged. If R or W is set to "majority", it means a majority of the new count.
  *
- * @param replicas the voting members that should hold the copies; none: the cluster chooses
+ * @param replicas the voting members that should hold the copies; if empty, the cluster chooses
  */
 public record RingAlteration(
         OptionalInt copies, OptionalInt r, OptionalInt w, List<String> replicas) {

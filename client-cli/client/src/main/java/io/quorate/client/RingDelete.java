@@ -63,9 +63,9 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
     }
 
     /**
-     * Corrects the count of deleted keys. If the earlier request for the causal context found the
-     * key, its count is used. The delete itself may report 0, if it ran on a replica that did not
-     * have the value yet.
+     * Corrects the count of deleted keys. The delete may wrongly report 0 if it ran on a replica
+     * that did not have the value yet. So if the earlier fetch of the causal context found the key,
+     * the count from that fetch is used.
      */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);

@@ -141,8 +141,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Resets the session if the cluster has lost revisions that it has seen. {@code before} is its
-     * token when a linearizable read began, and {@code header} is that read's header.
+     * Resets the session if the cluster has lost revisions that the session has seen. The check
+     * uses a linearizable read: {@code before} is the session token from before that read, and
+     * {@code header} is from its response.
      */
     void beginAnewIfLost(Token before, Header header) {
         long seen = before.floors().demand(header.group(), EnumSet.allOf(Guarantee.class));
@@ -151,7 +152,7 @@ public final class Session implements Kv {
 
     /**
      * The lowest revision that a cache must have reached to serve this session's reads. Empty if
-     * the cache's keys come from another cluster, epoch or group than the session has seen.
+     * the cache and the session differ in their cluster, epoch or consensus group.
      */
     OptionalLong floorOf(Header cached) {
         int group = groups.getOrDefault(keyspaceName(), cached.group());
@@ -201,9 +202,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges the lower bounds for later reads (floors) in a response into the session's own.
-     * Ignores a response from an earlier epoch. One from another cluster or a later epoch replaces
-     * the session's floors, as in {@link Floors#afterRead}.
+     * Merges a response's floors into the session's floors. A floor is the minimum revision for
+     * later reads. A response from an earlier epoch is ignored. A response from another cluster or
+     * a later epoch replaces the session's floors, as in {@link Floors#afterRead}.
      */
     private static Floors following(Floors mine, Floors answered) {
         if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;

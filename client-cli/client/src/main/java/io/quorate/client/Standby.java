@@ -110,8 +110,8 @@ public final class Standby {
     }
 
     /**
-     * Whether a standby site's promotion is a dry run, and whether it may go ahead if only part of
-     * a transaction across groups would survive.
+     * How to promote a standby site: as a dry run or for real. The mode also says whether to go
+     * ahead if only part of a cross-group transaction would survive.
      */
     public enum Mode {
         /** Only reports what the promotion would lose. */

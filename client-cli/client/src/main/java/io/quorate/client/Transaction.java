@@ -21,7 +21,7 @@ public final class Transaction {
     /** The longest backoff before the function is run again. */
     private static final long PAUSE_NANOS_MAX = 100_000_000;
 
-    /** The reads and writes in one keyspace. An empty write is a delete. */
+    /** The reads and writes in one keyspace. In {@code writes}, an empty Optional is a delete. */
     private record Accesses(
             Map<Bytes, Optional<KeyValue>> reads, Map<Bytes, Optional<Bytes>> writes) {
         Txn txn() {
@@ -99,8 +99,8 @@ public final class Transaction {
     }
 
     /**
-     * Whether the reads of a function that threw were consistent with each other. If not, that may
-     * have caused the exception, so the function is run again.
+     * Whether the transaction's function, which has thrown, read a consistent state. Inconsistent
+     * reads may have caused the exception, so in that case the function is run again.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());

@@ -7,9 +7,9 @@ import java.util.Map;
 
 /**
  * A transaction. If every compare holds, the cluster runs the operations of {@code success},
- * otherwise those of {@code failure}. It runs all of them in order, as one change at one revision,
- * and each sees the effects of those before it. A list holds at most {@link Limits#TXN_LIST_MAX}.
- * No key is put twice, nor put and deleted.
+ * otherwise those of {@code failure}. The operations run in order, as one change at one revision,
+ * and each sees the effects of the earlier ones. Each list holds at most {@link
+ * Limits#TXN_LIST_MAX} items. A branch must not put a key twice, or both put and delete it.
  */
 public record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure) {
 
@@ -90,7 +90,7 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
         return put(key, value, 0);
     }
 
-    /** Stores a value under a key that is removed when a lease ends. */
+    /** Stores a value. The key is removed when the given lease ends. */
     public static Put put(Bytes key, Bytes value, long lease) {
         return new Put(key, value, lease, Previous.LEFT_OUT);
     }

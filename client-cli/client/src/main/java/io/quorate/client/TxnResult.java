@@ -23,16 +23,16 @@ public record TxnResult(Header header, Branch branch) implements CallResult {
     }
 
     /**
-     * The list of operations that the cluster ran.
+     * The results of the transaction branch that the cluster ran.
      *
-     * @param succeeded whether all compares held, so that it was {@link Txn#success}
+     * @param succeeded true if all compares held, so that the cluster ran {@link Txn#success}
      */
     public record Branch(boolean succeeded, List<Each> results) implements Each {}
 
     /** What one operation did. */
     public sealed interface Each {}
 
-    /** A put's result: the version it replaced, if the transaction asked and the key existed. */
+    /** A put's result. {@code previous} is the replaced version, if requested and one existed. */
     public record Put(Optional<KeyValue> previous) implements Each {}
 
     /**

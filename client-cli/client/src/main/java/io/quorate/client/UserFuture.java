@@ -166,13 +166,13 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.getNow(absent) : source.getNow(absent);
     }
 
-    /** Overrides the method that {@code CompletableFuture} has since Java 19. */
+    /** Overrides {@code CompletableFuture.resultNow}, which exists only on Java 19 and later. */
     public T resultNow() {
         if (isDone() && !isCompletedExceptionally()) return join();
         throw new IllegalStateException("there is no result");
     }
 
-    /** Overrides the method that {@code CompletableFuture} has since Java 19. */
+    /** Overrides {@code CompletableFuture.exceptionNow}, which exists only on Java 19 and later. */
     public Throwable exceptionNow() {
         try {
             if (isCompletedExceptionally() && !isCancelled()) join();

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 abstract class AccountsCommand extends Subcommand {
 
-    /** Prints the result of the change. The text says what was done. */
+    /** Prints the result of an account change. {@code text} tells the user what was done. */
     final int report(AccountsResult result, String text) throws IOException {
         return report(result, text, _ -> {});
     }

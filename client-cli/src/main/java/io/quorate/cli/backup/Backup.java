@@ -29,12 +29,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Writes a backup. It snapshots all consensus groups without splitting a cross-group transaction,
- * and writes them in turn. A quorum keyspace is snapshotted only when its turn comes.
+ * Writes a backup. It first snapshots all consensus groups, so that no cross-group transaction is
+ * only partly included. Then it writes the snapshots one by one. Each quorum keyspace is
+ * snapshotted just before it is written.
  */
 final class Backup {
 
-    /** Whether to save or refuse a backup that may lack writes, or has partial transactions. */
+    /** What to do with a backup that may lack writes, or that holds only part of a transaction. */
     enum OnFlaw {
         SAVE,
         REFUSE
@@ -88,7 +89,7 @@ final class Backup {
         return saved;
     }
 
-    /** For each keyspace that may lack acknowledged writes, the reason; empty if none may. */
+    /** One warning per keyspace whose backup may lack acknowledged writes; empty if none may. */
     List<String> doubts() {
         return doubts;
     }
@@ -116,8 +117,8 @@ final class Backup {
 
     /**
      * Returns a group's snapshot just before it is written to the backup; empty if the group was
-     * deleted. If the member no longer has the snapshot, takes a new one, which must contain the
-     * same cross-group transactions.
+     * deleted. If the member has dropped the snapshot, this method takes a new one. The new
+     * snapshot must contain the same cross-group transactions as the dropped one.
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -176,7 +177,7 @@ final class Backup {
         if (torn == OnFlaw.REFUSE) throw new NotWhole();
     }
 
-    /** Pauses transactions and retakes all snapshots. Returns whether no transaction was open. */
+    /** Retakes all snapshots with transactions paused. Returns whether no transaction was open. */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
         snapshots.clear();
@@ -233,7 +234,7 @@ final class Backup {
 
     /**
      * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
-     * an election, unless that wait has already failed for an earlier group.
+     * an election. Skips that wait if it has already failed for an earlier group.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

@@ -95,8 +95,8 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
     }
 
     /**
-     * The error for a group in which no member has applied any log entry. The backup must fail
-     * then: a snapshot would be empty, although the log may hold the keyspace's keys.
+     * The error for a group in which no member has applied any log entry. The backup must fail,
+     * because a snapshot would be empty even if the log holds writes to the keyspace.
      */
     private IOException onlyInTheLog() {
         return new IOException(

@@ -25,8 +25,9 @@ final class GroupSnapshots implements AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 15;
 
     /**
-     * Two groups whose snapshots disagree on which of their shared transactions they contain. The
-     * difference is between their checksums of those transactions.
+     * Two groups whose snapshots disagree on which cross-group transactions they contain. Each
+     * snapshot has a checksum of the transactions that the two groups share, and {@code difference}
+     * is the difference between those checksums.
      */
     record Tear(int group, int other, long difference) {
 

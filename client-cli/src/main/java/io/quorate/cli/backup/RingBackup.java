@@ -24,9 +24,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the replica from which to back up a quorum keyspace. It first reads all keys in a
- * session, from enough replicas to overlap every write quorum. The session's token then covers all
- * acknowledged writes. A replica that can serve a read with that token by itself has them all.
+ * Chooses the replica from which to back up a quorum keyspace. First reads all keys in one client
+ * session, from enough replicas to overlap every write quorum. The session token then covers all
+ * acknowledged writes. So a replica that can serve a read with that token on its own has every
+ * acknowledged write.
  */
 final class RingBackup {
 
@@ -88,9 +89,9 @@ final class RingBackup {
     }
 
     /**
-     * Reads all keys in a session, and returns its token. A read with that token sees all writes
-     * acknowledged so far with the keyspace's write quorum W. If all replicas answered, it also
-     * sees writes made with a smaller W.
+     * Reads all keys in a new session, and returns the session token. A read with that token sees
+     * every write that the keyspace's write quorum W has acknowledged so far. If all replicas
+     * answered, such a read also sees writes made with a smaller W.
      */
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());

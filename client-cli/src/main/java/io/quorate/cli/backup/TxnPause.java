@@ -16,7 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Stops groups from starting cross-group transactions while a backup takes their snapshots. The
- * pause can end unnoticed, as when a leader changes, so the backup still compares the snapshots.
+ * pause can end unnoticed, for example when a leader changes. So the backup must still check that
+ * the snapshots agree on those transactions.
  */
 final class TxnPause implements AutoCloseable {
 

@@ -9,7 +9,7 @@ import java.util.stream.Gatherers;
 /** Runs many blocking calls concurrently, for commands that need one call per key. */
 public final class ConcurrentCalls {
 
-    /** The most concurrent calls: enough to share fsyncs, too few to overload a member. */
+    /** The most concurrent calls: enough to share fsyncs, but not enough to overload a member. */
     private static final int CALLS_MAX = 64;
 
     private ConcurrentCalls() {}

@@ -192,8 +192,8 @@ public final class GlobalOptions {
     }
 
     /**
-     * Applies the context's settings, if the command contacts a cluster. The precedence is:
-     * options, a named context, environment variables, the default context.
+     * Applies the kvctl context (a named cluster's saved settings) if the command uses a cluster.
+     * Precedence, highest first: options, a named context, environment variables, default context.
      */
     public void enterContext(ParseResult parsed, Streams streams) {
         List<CommandLine> commands = parsed.asCommandLineList();

@@ -42,9 +42,9 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * This login, which comes from the contexts file, plus the password file named in the
-     * environment if that is for the same user. Other secrets in the environment are assumed to be
-     * for another cluster, and are ignored.
+     * Completes this login from the contexts file with the password file that the environment
+     * names, unless the environment names another user. Other secrets in the environment are
+     * ignored, because they are assumed to be for another cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

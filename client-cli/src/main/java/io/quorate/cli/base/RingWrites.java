@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Replaces or deletes many keys of a quorum keyspace, which has no transactions. Each key takes
- * calls of its own, and many are under way at once.
+ * Replaces or deletes many keys of a quorum keyspace, which has no transactions. So each key needs
+ * separate calls. Many keys are processed concurrently.
  */
 public final class RingWrites {
 
@@ -116,8 +116,8 @@ public final class RingWrites {
     }
 
     /**
-     * Changes one key, and retries after an unknown outcome, which is safe because each attempt
-     * reads first. A counter is not retried, because it could still count twice.
+     * Changes one key, and retries after an unknown outcome. That is safe, because each attempt
+     * reads the key first. A write to a counter is not retried, because it could be counted twice.
      */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
         for (int attempts = 1; ; attempts++) {
@@ -137,8 +137,8 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call, and retries it after OVERLOADED if another call has succeeded meanwhile. The
-     * concurrent calls share the user's rate limit, so this one may get its turn next.
+     * Makes a call. Retries it after OVERLOADED, but only if another call has succeeded meanwhile.
+     * All concurrent calls share the user's rate limit, so this call may be admitted next.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

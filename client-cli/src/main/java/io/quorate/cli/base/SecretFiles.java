@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
 /**
- * Reads files with keys and passwords, unless every user of the machine can read them too. Each
- * method throws an {@link IllegalArgumentException} that names the file and the cause.
+ * Reads files with keys and passwords, but refuses world-readable ones. On failure, each method
+ * throws an {@link IllegalArgumentException} that names the file and the cause.
  */
 public final class SecretFiles {
 
@@ -38,8 +38,8 @@ public final class SecretFiles {
     }
 
     /**
-     * Refuses a world-readable file, unless it is a secret mounted into a container: that has mode
-     * 0644 or 0444 by default, and the user cannot change it. Group access is allowed.
+     * Refuses a world-readable file. Group access is allowed. A secret mounted into a container is
+     * exempt, because it has mode 0644 or 0444 by default, and the user cannot change the mode.
      */
     public static void checkIsPrivate(Path file) {
         try {

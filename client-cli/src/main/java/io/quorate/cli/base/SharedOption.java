@@ -13,12 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The options that all commands inherit. A command refuses those that it does not use: if 'delete
- * --revision 2 k' ignored the revision, it would delete the current value.
+ * The options that all commands inherit. A command refuses the ones that it does not use. For
+ * example, if 'delete --revision 2 k' ignored the revision, it would delete the current value.
  *
- * <p>Some are accepted even if unused, because scripts set them for all commands and ignoring them
- * does no harm: values from environment variables, options before 'shell', the options that name
- * the cluster and the user, {@code --timeout}, and {@code -o} before the command's name.
+ * <p>Some unused options are still accepted, because scripts set them for all commands and ignoring
+ * them is harmless. These are: values from environment variables, options before 'shell', the
+ * options that name the cluster and the user, {@code --timeout}, and an {@code -o} that precedes
+ * the command's name.
  */
 public enum SharedOption {
     ENDPOINTS,

@@ -81,7 +81,7 @@ public abstract class Subcommand extends KvctlCommand {
         if (values.isEmpty() && isGiven(option)) throw usageError(option + " names nothing");
     }
 
-    /** Throws a usage error if an option is given, as in "--wait has no effect in a dry run". */
+    /** Throws a usage error if any of these options was given: "OPTION has no effect TASK". */
     public final void rejectOptions(String task, String... options) {
         for (String option : options) {
             if (!spec().commandLine().getParseResult().hasMatchedOption(option)) continue;
@@ -89,7 +89,7 @@ public abstract class Subcommand extends KvctlCommand {
         }
     }
 
-    /** Prints an error that kvctl found by itself, and reports that nothing was changed. */
+    /** Prints an error that kvctl itself detected, and tells the user that nothing was changed. */
     public final void printError(String reason, String why) {
         printError(reason, Outcome.NOT_DONE, why);
     }

@@ -18,15 +18,15 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that may identify a user. Any certificate that is not
-     * a node's counts, because the server can read its common name as a user name.
+     * Whether the directory has a certificate that may identify a user. Every certificate counts
+     * except a node certificate, because the server can take the common name as a user name.
      */
     static boolean isIn(Path directory) {
         try {
             PemFile file = PemFile.read(directory.resolve("tls.crt"));
             return !isOfNode(file.certificates().getFirst());
         } catch (IOException | CertificateParsingException _) {
-            // Ignore an unreadable certificate: if it exists, the client reports it on loading.
+            // Ignore the error. The client reports an unreadable certificate when it loads it.
             return false;
         }
     }

@@ -35,8 +35,8 @@ public final class KvTarget {
     }
 
     /**
-     * Makes each put in the keyspace with this index read its key first. That keyspace keeps
-     * siblings, which would pile up if puts had no causal context.
+     * Makes every put to one keyspace read its key first, to get a causal context. {@code keyspace}
+     * is the index of a keyspace that keeps siblings, which would otherwise pile up.
      */
     public void readBeforePuts(int keyspace) {
         withSiblings.set(keyspace);

@@ -4,8 +4,8 @@ package io.quorate.cli.bench;
 public interface Target {
 
     /**
-     * Issues one request; equal numbers {@code n} pick equal keys. It ends in exactly one call of
-     * {@code done}, possibly before this method returns. All these calls come from one thread.
+     * Issues one request. The same {@code n} always picks the same key. {@code done} is called
+     * exactly once, possibly before this method returns, and always from the same thread.
      */
     void issue(long n, Completion done);
 

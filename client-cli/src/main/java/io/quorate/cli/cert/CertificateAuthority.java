@@ -41,7 +41,7 @@ record CertificateAuthority(Credential own) {
 
     private static final Duration VALIDITY = Duration.ofDays(3653);
 
-    /** A certificate is valid from this long ago, for machines whose clocks are behind. */
+    /** How far a new certificate is backdated, so that machines with slow clocks accept it. */
     private static final Duration BACKDATE = Duration.ofDays(1);
 
     private static final int SERIAL_BITS = 128;

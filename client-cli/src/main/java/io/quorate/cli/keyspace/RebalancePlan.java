@@ -29,7 +29,10 @@ final class RebalancePlan {
         zones.keySet().forEach(voter -> copies.put(voter, 0));
     }
 
-    /** Plans moves for quorum keyspaces whose replicas are all voters, given each voter's zone. */
+    /**
+     * Plans replica moves for quorum keyspaces. All their replicas must be on voters. {@code zones}
+     * maps each voter to its zone.
+     */
     static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {
         var plan = new RebalancePlan(zones);
         Map<Keyspace, SortedSet<String>> placed = new LinkedHashMap<>();

@@ -75,7 +75,7 @@ public final class IncrCommand extends WriteCommand {
     protected int run(Kv store, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         do {
-            // A stale session read only fails the compare-and-set, which costs a retry.
+            // A stale read is harmless here: the compare-and-set fails, and the loop retries.
             Optional<GetResult> read = readUnlessInRing(store);
             if (read.isEmpty()) {
                 UpdateResult counted = store.update(bytes(key), new Update.Increment(addend));
@@ -119,9 +119,9 @@ public final class IncrCommand extends WriteCommand {
     }
 
     /**
-     * The transaction that stores the sum if the key is unchanged, and keeps its remaining TTL.
-     * Empty if less than the minimum TTL of a second is left: a put would then extend the TTL, and
-     * a busy counter would never expire.
+     * The transaction that stores the sum if the key is unchanged. It keeps the key's remaining
+     * TTL. Empty if less than a second is left, which is the minimum TTL. A put would then extend
+     * the TTL, so a busy counter would never expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
         Bytes name = bytes(key);

@@ -42,8 +42,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Handles a refusal that may mean that the keyspace is a quorum keyspace, which lacks some
-     * requests. If so, returns the keyspace's replicas and settings.
+     * Checks whether a request was refused because quorum keyspaces do not support it. If so,
+     * returns the quorum keyspace's replicas and settings.
      *
      * @throws KvException the refusal itself, if it has another cause
      */

@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one process at a time read a file and replace it. The lock is on a second file beside it,
- * because replacing a file would drop a lock on that file. On release, the holder deletes the lock
- * file and writes a marker byte into it. A waiting process that had already opened it sees the
- * marker, and opens a new one. A lock file left by a killed process blocks nobody.
+ * Lets one process at a time read a file and replace it. Replacing a file would drop a lock on it,
+ * so the lock is on a separate file next to it. On release, the holder deletes the lock file, and
+ * then writes a marker byte through its open handle. A waiter that still has the deleted file open
+ * sees the marker, and opens a new lock file. A lock file left by a killed process blocks nobody.
  */
 final class LockFile implements AutoCloseable {
 
@@ -80,8 +80,8 @@ final class LockFile implements AutoCloseable {
     }
 
     /**
-     * Tries to lock the file. On a file system without locks, every process succeeds at once, and
-     * the last write wins.
+     * Tries to lock the file, and returns whether that worked. If the file system has no locks,
+     * this always returns true, so concurrent processes may overwrite each other's writes.
      */
     private static boolean isLocked(FileChannel channel) {
         try {

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts a process with arguments byte for byte, whatever the locale. Java writes arguments in the
- * locale's charset, and a question mark for what the charset lacks. Without {@code LANG}, as in
- * containers and cron jobs, it lacks all but ASCII.
+ * Starts a process and passes its arguments byte for byte, whatever the locale. Java would encode
+ * them in the locale's charset, and replace unsupported characters with question marks. Without
+ * {@code LANG}, as in containers and cron jobs, that charset is ASCII.
  */
 final class ByteExactCommandLine {
 

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The child process that runs under a lock, and all its descendants. Each has the lock's fencing
- * token in its environment, so kvctl finds it even if its parent has exited. They stay in the
- * terminal's process group: they can read from the terminal, and Ctrl-C reaches them.
+ * The child process that runs under a lock, and all its descendants. Each process has the lock's
+ * fencing token in its environment, so kvctl can find a process whose parent has exited. The
+ * processes stay in the terminal's process group, so they can read input and receive Ctrl-C.
  */
 final class ChildProcess {
 
@@ -33,7 +33,7 @@ final class ChildProcess {
     /** How often to look for processes that still run. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** How long to wait for a process after SIGKILL. One blocked on a disk can take longer. */
+    /** How long to wait for an exit after SIGKILL. A process stuck in disk I/O may take longer. */
     private static final long KILLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** How long to wait for ended processes to be reaped: some init processes never do it. */

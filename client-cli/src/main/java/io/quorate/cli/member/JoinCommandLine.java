@@ -35,8 +35,8 @@ final class JoinCommandLine {
     private JoinCommandLine() {}
 
     /**
-     * The kvd command line for a new member that the others reach at {@code peer}. The ports of the
-     * current members serve as an example.
+     * The kvd command line for a new member that the others reach at {@code peer}. Its other ports
+     * are chosen to follow the pattern of the current members' ports.
      */
     static String command(String name, Address peer, List<Peer> members) {
         List<Peer> others = members.stream().filter(member -> !member.id().equals(name)).toList();

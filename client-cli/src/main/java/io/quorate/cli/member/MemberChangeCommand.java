@@ -69,7 +69,7 @@ abstract class MemberChangeCommand extends Subcommand {
         return waits ? ExitCode.UNREACHABLE : ExitCode.DONE;
     }
 
-    /** Whether the change is complete. Also false while no member answers or leads. */
+    /** Whether the change is complete. False if no member answers, or if there is no leader. */
     private boolean isComplete(KvClient client) {
         try {
             return ClusterView.fetch(client, globals().endpoints()).isSettled();

@@ -37,8 +37,8 @@ final class ClusterTtlLookup implements TtlLookup {
     }
 
     /**
-     * The TTL for a lease that was not found. If this user can see all leases, it has expired.
-     * Otherwise it may be another user's, so its TTL is unknown.
+     * The TTL for a lease that was not found. If this user can see all leases, the lease has
+     * expired. Otherwise the lease may belong to another user, so its TTL is unknown.
      */
     @Override
     public KeyTtl ofHiddenLease(long lease) {

@@ -69,7 +69,7 @@ final class ExportWriter {
         json.writeRaw('\n');
     }
 
-    /** Flushes the output. After a failed write it must not be called: it would repeat bytes. */
+    /** Flushes the output. Never call this after a failed write: bytes would be written twice. */
     void flush() throws IOException {
         json.flush();
     }

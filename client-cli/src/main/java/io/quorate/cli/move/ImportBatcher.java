@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Stores imported keys in batches, one batch at a time. So a repeated key ends with its last value
- * (a set with all its elements), and an import can resume after the last finished batch. A batch is
- * one transaction, except in a quorum keyspace.
+ * Stores imported keys in batches, one batch at a time, so an import can resume after the last
+ * finished batch. If the input repeats a key, the last value wins, except that a set gets all the
+ * elements. A batch is one transaction, except in a quorum keyspace.
  */
 final class ImportBatcher {
 
@@ -39,7 +39,7 @@ final class ImportBatcher {
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
 
-    /** The keys of sets that this import has already replaced. Later lines only add elements. */
+    /** The keys whose sets this import has already replaced. Later lines only add elements. */
     private final Set<Bytes> begunSets = new HashSet<>();
 
     private long waitingBytes;

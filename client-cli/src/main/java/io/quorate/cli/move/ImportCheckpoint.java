@@ -46,8 +46,8 @@ record ImportCheckpoint(Path file, String task, long epoch) {
                         "is from before a promotion or a sole survivor, which may have lost its"
                                 + " keys: delete it to begin again");
             }
-            // Check that a key which the earlier run stored still exists. The cluster may have been
-            // wiped and set up again with the same cluster id.
+            // Check that the cluster still has a sample key that the earlier run stored. The
+            // cluster may have been wiped and set up again with the same cluster id.
             Bytes witness = saved.base64(ImportStats.WITNESS);
             if (!witness.isEmpty() && !exists.test(witness)) {
                 throw invalid(

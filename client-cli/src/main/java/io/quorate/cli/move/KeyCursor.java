@@ -26,7 +26,7 @@ final class KeyCursor implements AutoCloseable {
     private Bytes lastKey;
     private boolean hasAdvanced;
 
-    /** Begins after {@code lastKey}, or at the first key of the prefix if that is empty. */
+    /** Begins after {@code lastKey}. If {@code lastKey} is empty, begins at the prefix's start. */
     KeyCursor(KvClient client, Bytes prefix, Bytes lastKey) {
         this.client = client;
         this.prefix = prefix;

@@ -100,9 +100,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // If a request's outcome is unknown, exit with UNREACHABLE, not with the code for a
-            // write that may have happened. The request may be a query for a lease's TTL, which
-            // goes through the log like a write but changes no key.
+            // If a request's outcome is unknown, exit with UNREACHABLE. The usual exit code would
+            // say that a write may have happened, but the request may only have asked for a lease's
+            // TTL. Such a query goes through the log like a write, but changes no key.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

@@ -85,9 +85,9 @@ final class Rewind {
     }
 
     /**
-     * Runs the rewind. Reads all differences before the first write, because its own writes may
-     * trigger a compaction of the revision that it restores. Writes that free space come first, so
-     * that a keyspace at its size limit can be rewound.
+     * Runs the rewind. It reads all differences before the first write, because writing may trigger
+     * a compaction that removes the target revision. It first makes the writes that reduce the
+     * keyspace's size, so that a keyspace at its size limit can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
         try (var freeing = new RewindPlan(temporaryDirectory);

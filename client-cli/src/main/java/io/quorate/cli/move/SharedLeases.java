@@ -12,19 +12,19 @@ import java.util.Map;
 final class SharedLeases {
 
     /**
-     * The most leases to remember, which is as many as a cluster may have. If a forgotten lease
-     * appears again in the source, a new one is granted for it.
+     * The most source leases to remember; equal to a cluster's limit on leases. If a forgotten
+     * lease appears again in the source, the destination grants another lease for it.
      */
     private static final int KNOWN_MAX = 100_000;
 
-    /** Attempts for each grant. A retry is safe: a duplicate lease has no keys, and expires. */
+    /** The most attempts to grant a lease. Retries are safe: a duplicate lease expires unused. */
     private static final int ATTEMPTS_MAX = 3;
 
     private static final long ENDED = -1;
 
     private final Leases leases;
 
-    /** The granted lease ids by the source's lease name, least recently used first. */
+    /** Maps the source's lease names to the lease ids granted here, least recently used first. */
     private final LinkedHashMap<String, Long> known = new LinkedHashMap<>(16, 0.75f, true);
 
     SharedLeases(Leases leases) {

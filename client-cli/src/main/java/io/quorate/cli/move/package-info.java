@@ -1,9 +1,9 @@
 /**
- * {@code kvctl export} and {@code kvctl import} move keys out of a cluster and into it, and {@code
- * kvctl rewind} restores keys from the cluster's history. Only the commands and their options know
- * the command line.
+ * {@code kvctl export} copies keys out of a cluster, and {@code kvctl import} copies keys into one.
+ * {@code kvctl rewind} restores keys from the cluster's history. Only the command and option
+ * classes deal with the command line.
  *
- * <p>Start reading at {@code Export} and {@code Import}. The readers of dumps and of etcd are in
- * {@code cli.move.source}.
+ * <p>Start reading at {@code Export} and {@code Import}. The classes that read from dump files or
+ * from etcd are in {@code cli.move.source}.
  */
 package io.quorate.cli.move;

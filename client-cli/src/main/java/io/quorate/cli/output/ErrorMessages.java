@@ -55,7 +55,7 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }
 
-    /** The reason's name for scripts. An unknown one is PROTOCOL_BROKEN, as in earlier releases. */
+    /** The error reason's name for scripts. As in earlier releases, OTHER is PROTOCOL_BROKEN. */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }

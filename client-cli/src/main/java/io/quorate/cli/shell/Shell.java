@@ -40,7 +40,7 @@ public final class Shell {
     private final Clients clients;
     private final OnFailure onFailure;
 
-    /** {@code defaults} has defaults for all commands' options, keyed by environment variable. */
+    /** {@code defaults} maps each option's environment variable to the option's default value. */
     Shell(
             Runner runner,
             Streams streams,

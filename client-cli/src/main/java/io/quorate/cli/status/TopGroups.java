@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of groups in {@code kvctl top}, left out if there is only group 1. {@code rates} has
- * entries per second by group number, for groups that the previous refresh had too.
+ * The table of groups in {@code kvctl top}. It is left out if there is only group 1. {@code rates}
+ * maps a group's number to its applied log entries per second. A group has no rate if the previous
+ * refresh did not list it.
  */
 record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 
     /** The most groups to show: what fits on a small terminal, below the members. */
     private static final int ROWS_MAX = 12;
 
-    /** The groups at the next refresh, with their rates since this refresh. */
+    /** Builds the next refresh from newer group views, with rates over the elapsed seconds. */
     TopGroups next(List<GroupView> later, double seconds) {
         return new TopGroups(later, TopView.rates(applied(groups), applied(later), seconds));
     }

@@ -12,9 +12,10 @@ import java.util.List;
 
 /**
  * Splits a transaction's text into statements and words. White space ends a word. Text in {@code
- * '...'} is taken literally. In {@code "..."}, a backslash comes before a quote, a backslash,
- * {@code n}, {@code r}, {@code t} or {@code xNN}. In compares, {@code = != < >} outside quotes are
- * words of their own, and parentheses around words are dropped. {@code #} begins a comment.
+ * '...'} is taken literally. In {@code "..."}, a backslash starts an escape: it is followed by a
+ * quote, a backslash, {@code n}, {@code r}, {@code t} or {@code xNN}. In compares, {@code = != < >}
+ * outside quotes are words of their own, and parentheses around words are dropped. {@code #} begins
+ * a comment.
  */
 final class TxnTokenizer {
 

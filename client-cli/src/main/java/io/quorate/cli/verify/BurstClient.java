@@ -44,8 +44,9 @@ final class BurstClient {
     private long written;
 
     /**
-     * Creates a client that uses {@link #SIZE} client numbers from {@code firstNumber} on, because
-     * a history allows each client only one operation at a time.
+     * Creates a client that appears in the history as {@link #SIZE} clients, numbered from {@code
+     * firstNumber}. It runs operations concurrently, but a history allows each client only one at a
+     * time.
      */
     BurstClient(
             int firstNumber,
@@ -71,8 +72,9 @@ final class BurstClient {
     }
 
     /**
-     * Creates keys with exactly-once writes, each on condition that its key is absent. If a retry
-     * were applied again, its condition would fail, which the history would show.
+     * Creates keys with exactly-once writes, each on condition that its key is absent. If the
+     * cluster applied a retried write twice, the condition would fail, and the history would show
+     * that failure.
      */
     void createExactlyOnce() {
         registered().ifPresent(this::create);

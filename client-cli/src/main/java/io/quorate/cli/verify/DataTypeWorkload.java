@@ -43,7 +43,8 @@ public final class DataTypeWorkload {
 
     /**
      * Makes one random call on a counter or a set. All callers work on the same key. Each increment
-     * of a key adds a different amount, so they move on to a new key when the amounts run out.
+     * of a key must add a different amount. When the amounts run out, the callers move to a new
+     * key.
      *
      * @param replicas the read and write quorum size that {@code store} uses
      * @throws io.quorate.client.KvException if the call failed

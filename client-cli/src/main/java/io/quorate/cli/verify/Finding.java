@@ -35,7 +35,7 @@ public record Finding(String checker, Verdict verdict) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // Narrow the linearizability search by revisions only if their order check passed.
+            // Revisions may guide the linearizability search only if they passed the order check.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)

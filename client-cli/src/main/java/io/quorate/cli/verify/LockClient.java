@@ -9,8 +9,9 @@ import io.quorate.verify.order.FenceOrder;
 import java.time.Duration;
 
 /**
- * Takes a workload's lock and writes with its fencing token: while it holds the lock, and once more
- * afterwards, like a holder that was paused. {@code number} identifies the client in the history.
+ * Takes a workload's lock and writes with the lock's fencing token. After releasing the lock, it
+ * writes once more with the stale token, as a paused holder would. {@code number} identifies the
+ * client in the history.
  */
 record LockClient(
         int number, KvClient client, OperationExecutor executor, WorkloadRecorder recorder) {

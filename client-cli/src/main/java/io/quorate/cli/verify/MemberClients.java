@@ -51,9 +51,9 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces this member's client if a different member has answered, because a client that
-         * has failed over would keep using that other member. The first answer reveals this
-         * member's id, since a new client knows only this member's address.
+         * Replaces the client for this member if another member has answered. Such a client has
+         * failed over, and would keep using the other member. The first answer tells this member's
+         * id, because a new client knows no other member's address.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered

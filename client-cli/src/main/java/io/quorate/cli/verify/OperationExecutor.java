@@ -34,7 +34,7 @@ final class OperationExecutor {
     private final ListTransactions lists;
     private final Map<String, Long> readsByNode = new ConcurrentSkipListMap<>();
 
-    /** Creates an executor. The keys in the history are without the {@code prefix}. */
+    /** Creates an executor that prepends {@code prefix} to keys. The history omits the prefix. */
     OperationExecutor(String prefix, long lease) {
         this.prefix = prefix;
         this.lease = lease;

@@ -46,7 +46,7 @@ final class OverloadGenerator implements AutoCloseable {
         }
     }
 
-    /** Pads a transaction to 768 KiB, in a branch that never runs, so its effect is the same. */
+    /** Pads a transaction to 768 KiB. The padding is in a branch that never runs. */
     static Txn padded(Txn txn, OperationExecutor store) {
         List<Txn.Operation> success = new ArrayList<>(txn.success());
         success.add(new Txn.Nested(Txn.when().otherwise(Txn.put(store.key("padding"), PADDING))));

@@ -44,7 +44,7 @@ final class QuorumWorkloadClient {
         this.recorder = recorder;
     }
 
-    /** The values that this client last saw in a key. A write with the context replaces them. */
+    /** A key's values as this client last saw them. A write with {@code context} replaces them. */
     private record Known(String key, List<String> values, KeyContext context) {}
 
     /** Reads a key, writes it, or both. Throws a {@link KvException} if a request failed. */

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
-    /** The oldest key is replaced after every this many operations, to bound each key's history. */
+    /** To keep each history short, the oldest key is replaced once per this many operations. */
     private static final int OPERATIONS_PER_KEY = 100;
 
     /** How long the replicas may take to agree when the clients have ended. */

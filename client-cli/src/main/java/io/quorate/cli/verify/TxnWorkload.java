@@ -54,7 +54,7 @@ public final class TxnWorkload {
         this.lists = new ListNames(keys);
     }
 
-    /** The accounts. The caller must open them before the work begins. */
+    /** The bank accounts. The caller must create them in the store before the workload begins. */
     public Accounts accounts() {
         return accounts;
     }
@@ -65,8 +65,9 @@ public final class TxnWorkload {
     }
 
     /**
-     * Does one operation. {@code client} is the caller's number in the history, and runs one
-     * operation at a time. Throws {@code KvException} if it failed or its outcome is unknown.
+     * Runs one operation. {@code client} identifies the caller in the history. Each client must run
+     * one operation at a time. Throws {@code KvException} if the operation failed or its outcome is
+     * unknown.
      */
     public void work(KvClient store, int client, RandomGenerator random) {
         switch (random.nextInt(10)) {

@@ -49,7 +49,7 @@ record VerifyReport(
                 heading, keyspace, Optional.of(round), seen, settings.model(), findings);
     }
 
-    /** Checks a saved history. Throws {@link IllegalArgumentException} if a checker cannot. */
+    /** Checks a saved history. Throws {@link IllegalArgumentException} if it cannot be checked. */
     static VerifyReport ofFile(Path file, History seen, Model model) {
         String heading = file + ": " + seen.size() + " operations, held to " + model;
         var findings =
@@ -127,8 +127,8 @@ record VerifyReport(
 
     /**
      * The operations to show with an anomaly, in the order in which they began. These are the ones
-     * that the checker names. For each read among them, two writes are added: that of the value
-     * read, and the last one acknowledged before the read.
+     * that the checker names, plus two writes for each read among them. One write stored the value
+     * that the read returned. The other is the last write acknowledged before the read.
      */
     private List<Operation> excerpt(Anomaly anomaly) {
         var shown = new TreeMap<Integer, Operation>();

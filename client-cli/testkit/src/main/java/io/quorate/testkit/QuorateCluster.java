@@ -223,8 +223,9 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a member again, with the data that it had. Kills it first if it runs. Then waits for
-     * all members that run: until they are ready or, if they are no majority, until they respond.
+     * Starts a member again, with the data that it had. Kills it first if it is running. Then waits
+     * until all running members are ready. If they are not a majority, waits only until they
+     * respond.
      */
     public void restart(int number) {
         kill(number);

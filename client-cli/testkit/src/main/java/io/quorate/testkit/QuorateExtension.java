@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Gives the tests of JUnit 5 or 6 a running cluster, as a parameter of type {@link QuorateCluster}.
- * The tests of a class and of its nested classes share one cluster if the class has the extension
- * or keeps it in a static field. If a test method or an instance field has it, each test gets a
- * cluster of its own.
+ * Gives JUnit 5 or 6 tests a running cluster, as a parameter of type {@link QuorateCluster}. If the
+ * extension is registered on a class or in a static field, all tests of that class and its nested
+ * classes share one cluster. If it is registered on a test method or in an instance field, each
+ * test gets its own cluster.
  */
 public final class QuorateExtension
         implements BeforeAllCallback,

@@ -19,9 +19,9 @@ import java.util.concurrent.locks.LockSupport;
  * ends form the next batch, so batches grow with the load (group commit). Thread-safe. The
  * consensus engines' flow control bounds the queue.
  *
- * <p>Between batches it serves one fetch (a read of stored entries) and releases old entries. While
- * there is no space for a batch, it does only those two things, until a new segment is
- * preallocated.
+ * <p>Between batches, the thread serves one read of stored entries, and discards old entries. If
+ * there is no space for a batch, writing pauses until a new segment is preallocated. Reading and
+ * discarding continue meanwhile.
  */
 public final class JournalThread implements AutoCloseable {
 
@@ -38,8 +38,9 @@ public final class JournalThread implements AutoCloseable {
     private volatile boolean isHalted;
 
     /**
-     * Takes ownership of the journal. Nothing happens before {@link #start}. With less free space
-     * than the store's {@code reserve}, the journal acts as on a full disk.
+     * Takes ownership of the journal. Nothing happens before {@link #start}. {@code reserve} keeps
+     * some disk space free for the store: the journal treats the disk as full once only that space
+     * is left.
      */
     public JournalThread(Journal journal, DiskReserve reserve, JournalListener listener) {
         this.journal = journal;
@@ -88,9 +89,9 @@ public final class JournalThread implements AutoCloseable {
     }
 
     /**
-     * Parks unless there is new work. No wake-up is lost: work posted before {@code isParked} is
-     * set is seen here, and a later poster sees the flag and unparks this thread. The preallocator
-     * always unparks it.
+     * Parks unless there is new work. No wake-up is lost. The queue check sees work that was posted
+     * before {@code isParked} was set. A thread that posts later sees the flag and unparks this
+     * thread. The preallocator unparks this thread regardless of the flag.
      */
     private void park() {
         isParked = true;

@@ -24,7 +24,7 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
     /** The interval between preallocation retries, and between free space checks. */
     static final long RETRY_NANOS = 500_000_000L;
 
-    /** Bytes written that trigger an extra free space check, to keep up with fast writers. */
+    /** Free space is also checked after this many written bytes, to keep up with fast writers. */
     private static final long CHECK_BYTES = 2 << 20;
 
     private final SegmentAllocator allocator;

@@ -25,7 +25,7 @@ public interface Console {
     /** Whether the page may change keys. */
     boolean allowsChanges();
 
-    /** Changes a key. A failed write is an outcome; only refused access fails the future. */
+    /** Changes a key. The future fails only if access is denied; other errors are outcomes. */
     CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
     /** A query about keys or keyspaces. Keys may be any bytes. */

@@ -43,7 +43,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean busy;
     private boolean isEncrypted;
 
-    /** The current request's number, by which a late response detects that its request is over. */
+    /** The current request's number. A late response has an older number, and is dropped. */
     private long exchange;
 
     HttpConnection(HttpRouter router, EventStreams streams, HttpLimits limits) {

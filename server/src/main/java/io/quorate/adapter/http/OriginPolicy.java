@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 
 /**
  * Checks the Host and Origin headers of console requests against this server's names. This stops
- * DNS rebinding, where another site resolves its own name to this address: its requests still carry
- * that name. IP addresses cannot be rebound, so they are accepted. So is any name over TLS, because
- * the browser has checked it against the certificate.
+ * DNS rebinding: an attacker points a domain at this server, but the browser's requests still name
+ * that domain. An IP address is always accepted, because it cannot be rebound. Over TLS any name is
+ * accepted, because the browser has checked the name against the certificate.
  */
 public final class OriginPolicy {
 
@@ -51,7 +51,7 @@ public final class OriginPolicy {
         return isEncrypted || names.contains(name) || ADDRESS.matcher(name).matches();
     }
 
-    /** Whether the caller may read cluster data: only the console or a non-browser client. */
+    /** Whether the caller may read cluster data. Only the console and non-browser clients may. */
     boolean mayRead(Caller caller) {
         return mayOpen(caller) && OWN_SITES.contains(caller.site());
     }

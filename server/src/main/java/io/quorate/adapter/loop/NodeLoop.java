@@ -45,7 +45,7 @@ public final class NodeLoop implements Mailboxes {
     private Optional<Future<?>> alarm = Optional.empty();
     private long alarmNanos = Long.MAX_VALUE;
 
-    /** When the loop should next run the replicas. The scheduler is told of any lateness. */
+    /** When the loop should next run the replicas. A late run is reported to the scheduler. */
     private long dueNanos = Long.MAX_VALUE;
 
     /** Initially true, so that no replica runs before {@link #start} is called. */
@@ -169,7 +169,7 @@ public final class NodeLoop implements Mailboxes {
         return mailboxDepth;
     }
 
-    /** The number of requests refused under overload, by the limit on requests in flight. */
+    /** How many requests were refused because too many were in flight. */
     public long refused() {
         return refused;
     }
@@ -191,9 +191,9 @@ public final class NodeLoop implements Mailboxes {
         pauses.running(now);
         afterPass.accept(now);
         if (now - begun >= LONG_PASS_NANOS && !loop.isShuttingDown()) {
-            // Schedule the next run of the replicas by timer, so that sockets are served first.
-            // Netty runs all queued tasks before I/O, and responses can keep refilling its task
-            // queue.
+            // Use a timer for the next run of the replicas, so that sockets are served first. Netty
+            // runs all queued tasks before any I/O. Responses can keep refilling that queue, and so
+            // starve the sockets.
             dueNanos = now;
             var _ = loop.schedule(() -> guard(this::pass), 0, TimeUnit.NANOSECONDS);
             return;
@@ -203,7 +203,7 @@ public final class NodeLoop implements Mailboxes {
         wakeAt(dueNanos, now);
     }
 
-    /** Sets a timer to run the replicas, even if they are due now, so pending I/O goes first. */
+    /** Sets a timer to run the replicas. Even if they are due now, pending I/O then goes first. */
     private void wakeAt(long nanos, long now) {
         if (nanos >= alarmNanos || loop.isShuttingDown()) return;
         alarm.ifPresent(later -> later.cancel(false));

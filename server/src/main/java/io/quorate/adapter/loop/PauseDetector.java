@@ -7,15 +7,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects pauses of the event loop, such as garbage collection or a suspended process. A request
- * read afterwards may have waited in its socket for the whole pause, which its timeout does not
- * reflect: that starts only when the request is read. Use only on the loop.
+ * may wait in its socket for the whole pause. The request's timeout misses this wait, because the
+ * timeout starts only when the request is read. Use only on the event loop.
  */
 final class PauseDetector {
 
     /** The shortest event loop stall that counts as a pause. An idle loop runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
-    /** The timer interval after a pause. The loop reads its sockets between two ticks. */
+    /** After an event loop pause, a timer ticks at this interval. Sockets are read in between. */
     static final long TICK_NANOS = 30_000_000;
 
     /**

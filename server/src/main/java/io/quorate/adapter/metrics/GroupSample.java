@@ -61,7 +61,10 @@ public record GroupSample(
         return replica.engine().role() == EngineStatus.Role.MENDING;
     }
 
-    /** How many committed entries this node has not applied or, on a leader, a follower lacks. */
+    /**
+     * The larger of two counts of committed entries: those that this node has not applied, and, on
+     * a leader, those that the slowest follower lacks.
+     */
     public long lagEntries() {
         EngineStatus engine = replica.engine();
         long least =

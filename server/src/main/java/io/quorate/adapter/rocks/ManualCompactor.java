@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 
 /**
  * Reclaims disk space with manual compactions. RocksDB compacts only while it is written to, so an
- * idle store would keep the space of deleted rows. It also never merges the files of the column
- * family CHANGES (the changes in revision order), which do not overlap, so each flush would add one
- * more.
+ * idle store would keep the space of deleted rows. RocksDB also never merges files that do not
+ * overlap. So each flush would add one more file to the column family CHANGES, which holds the
+ * changes in revision order.
  *
  * <p>A column family that may have garbage gets a pass: a stepwise {@link GarbageScan} that
  * compacts each range with enough garbage. One thread at a time compacts; any thread may request a
@@ -70,7 +70,7 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // Compact the column families with history first: that needs almost no free disk space.
+        // Start with CHANGES and HISTORY: compacting them needs almost no free disk space.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -80,7 +80,7 @@ final class ManualCompactor implements AutoCloseable {
                         .map(family -> new FamilyPasses(family, handles.apply(family)))
                         .toList();
         this.changes = families.getFirst();
-        // RocksDB allocates the cancel flag lazily, and needs it before a compaction starts.
+        // This call allocates RocksDB's cancel flag, which must exist before a compaction starts.
         options.setCanceled(false);
     }
 
@@ -145,7 +145,7 @@ final class ManualCompactor implements AutoCloseable {
         private final GarbageScan scan;
         private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
-        /** Whether to scan for deleted rows. Starts true, as deletes may predate a restart. */
+        /** Whether to scan for deleted rows. True at first, for deletes from before a restart. */
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
@@ -267,7 +267,7 @@ final class ManualCompactor implements AutoCloseable {
 
     /**
      * Whether the disk has room to rewrite this many bytes. While a RocksDB snapshot is open, all
-     * of them must fit at once, because its iterator keeps the old files from being deleted.
+     * the bytes must fit at once, because the snapshot's iterator keeps the old files on disk.
      */
     private boolean hasSpaceFor(long bytes) throws RocksDBException {
         boolean hasViews = db.getLongProperty("rocksdb.num-snapshots") > 0;
@@ -276,8 +276,9 @@ final class ManualCompactor implements AutoCloseable {
     }
 
     /**
-     * Merges some small files if there are too many. It picks the ones closest together, because
-     * all data between them is rewritten too. Returns whether their number fell.
+     * Merges some small SST files if there are too many. It picks the files whose key ranges are
+     * closest together, because all data between them is rewritten too. Returns whether the number
+     * of small files fell.
      */
     private boolean mergeSmallFiles() throws RocksDBException {
         List<SstFileMetaData> small = smallFiles();

@@ -8,14 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Divides the node's file descriptors among the stores by their file counts, as RocksDB's limit is
- * per database. One thread counts and rebalances; any thread may call the other methods.
+ * Divides the node's file descriptors among the stores, according to how many files each store has.
+ * This is needed because RocksDB limits open files only per database. One thread counts and
+ * rebalances; any thread may call the other methods.
  */
 final class OpenFileLimits {
 
     /**
-     * A store's open-file limit is left alone if it is within 1/4 of the desired value, because
-     * RocksDB writes a file at each change.
+     * A store's open-file limit is left unchanged if it is within 1/4 of the desired value. Small
+     * changes are not worthwhile, because RocksDB writes a file at each change.
      */
     private static final int SLACK_DIVISOR = 4;
 
@@ -73,9 +74,9 @@ final class OpenFileLimits {
     }
 
     /**
-     * Recomputes each store's open-file limit in proportion to its file count. Limits are lowered
-     * only when descriptors are short. Small stores go first: their limits are rounded up to a
-     * minimum, and the large stores share the rest.
+     * Recomputes each store's open-file limit in proportion to its file count. Lowers a limit only
+     * when file descriptors are scarce. Small stores get their share first, rounded up to a
+     * minimum. The large stores then divide the remaining descriptors.
      */
     void rebalance() {
         record Counted(RocksStore store, Use use, int files) {}

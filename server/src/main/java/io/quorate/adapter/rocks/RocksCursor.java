@@ -41,7 +41,7 @@ final class RocksCursor implements StoreCursor {
         this.bound = bound;
     }
 
-    /** Throws if the store was closed meanwhile, as false would look like the end of the rows. */
+    /** Throws if the store was closed. Returning false would look like the end of the rows. */
     @Override
     public boolean isValid() {
         boolean onRow = valid;
@@ -140,7 +140,7 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /** Frees the iterator. The caller must hold an open store's {@code CloseGuard}. */
+    /** Frees the iterator. Hold the store's {@code CloseGuard}, unless the store is closing. */
     void release() {
         if (released) return;
         released = true;

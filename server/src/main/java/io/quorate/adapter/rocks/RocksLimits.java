@@ -19,7 +19,7 @@ public record RocksLimits(
      */
     public static final int COMPACTION_THREADS = 2;
 
-    /** The file descriptors that a store normally gets at least: enough for ten open SST files. */
+    /** The usual minimum of file descriptors per store: enough for ten open SST files. */
     public static final int STORE_FILES_USUAL = 20;
 
     /**

@@ -40,9 +40,9 @@ import java.util.function.Predicate;
 public final class RocksStore implements Store {
 
     /**
-     * Only one get in this many adds its block to the block cache. Hot keys have their own cache
-     * above this store. Under uniformly random reads no block is needed again soon, and an eviction
-     * costs as much as a read. Sequential reads still find most blocks cached.
+     * One point read in this many adds its block to the block cache. The others do not, because an
+     * eviction costs as much as a read. Hot keys have their own cache above this store, and
+     * uniformly random reads rarely reuse a block. Sequential reads still find most blocks cached.
      */
     private static final int GETS_PER_CACHE_FILL = 8;
 
@@ -253,8 +253,9 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Whether RocksDB has stopped writes for lack of space. Do not flush it then: each failed flush
-     * blocks the shared flush thread for a second, and RocksDB resumes only when none is pending.
+     * Whether RocksDB has stopped writes for lack of space. Do not flush in that state. Each failed
+     * flush blocks the shared flush thread for a second, and RocksDB resumes writes only when no
+     * flush is pending.
      */
     private boolean isStoppedForSpace() {
         return isStoppedBy(RocksStore::isNoSpace);

@@ -40,8 +40,8 @@ public final class RocksStores implements StoreFactory {
     }
 
     /**
-     * The statistics of the live database; empty if none is open. The live database is the oldest
-     * open one, because an incoming snapshot is opened beside it.
+     * The statistics of the live database; empty if none is open. A second database is open while a
+     * snapshot is being received. The live database is always the older one.
      */
     public Optional<StoreStats> stats() {
         return opened.stream().flatMap(store -> statsOf(store).stream()).findFirst();

@@ -111,9 +111,9 @@ final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * Selects universal compaction for the column family HISTORY (old versions of keys), which only
-     * grows, in random key order, and is seldom read. Leveled compaction would rewrite most of it
-     * each time; merging six runs of equal size rewrites far less.
+     * Selects universal compaction for the column family HISTORY, which holds old versions of keys.
+     * HISTORY only grows, is written in random key order, and is seldom read. Each leveled
+     * compaction would rewrite most of it. Merging six sorted runs of equal size rewrites far less.
      */
     private void useUniversalCompaction(ColumnFamilyOptions options) {
         options.setCompactionStyle(CompactionStyle.UNIVERSAL)

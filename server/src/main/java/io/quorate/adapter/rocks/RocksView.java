@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A RocksDB snapshot. For one thread at a time. If another thread closes the store, that thread
- * waits for any call in progress, and then releases this view.
+ * A RocksDB snapshot, for use by one thread at a time. Another thread may close the store. The
+ * closing thread then waits for any call in progress, and releases this view.
  */
 final class RocksView implements StoreView {
 
@@ -81,7 +81,10 @@ final class RocksView implements StoreView {
         }
     }
 
-    /** Frees the snapshot and its cursors. Requires the close guard, unless the store is closed. */
+    /**
+     * Frees the snapshot and its cursors. The caller must hold the store's {@code CloseGuard},
+     * unless the caller is closing the store.
+     */
     void release() {
         if (released) return;
         released = true;

@@ -18,7 +18,7 @@ final class ScanThrottle {
      */
     private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
 
-    /** The workload counts as steadily overwriting rows until no put has come for this long. */
+    /** After this long without a put, the workload no longer counts as overwriting rows. */
     private static final long LULL_NANOS_MAX = 5_000_000_000L;
 
     private long workedNanos;

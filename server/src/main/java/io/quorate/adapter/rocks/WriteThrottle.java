@@ -4,9 +4,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Paces writes while RocksDB throttles them because compactions are behind. RocksDB delays each
- * write in proportion to the size of the previous one, even if it refused that one
- * (db/write_controller.cc). So a writer that retries too early never succeeds. For the writing
- * thread only.
+ * write in proportion to the size of the previous write, even a refused one
+ * (db/write_controller.cc). So each early retry renews the delay, and a writer that keeps retrying
+ * early never succeeds. For the writing thread only.
  */
 final class WriteThrottle {
 
@@ -47,8 +47,8 @@ final class WriteThrottle {
     }
 
     /**
-     * Records a refused write. Its retry must wait for the time that the allowed rate needs for the
-     * bytes of this write and the previous one.
+     * Records a refused write. The retry must wait as long as it takes, at the allowed rate, to
+     * write this write's bytes plus the previous write's bytes.
      */
     void refused(int bytes) {
         isActive = true;

@@ -7,7 +7,8 @@ import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Verifies the peer's certificate chain. A user CA cannot issue node certificates, nor the reverse.
+ * Verifies the peer's certificate chain. A node's certificate must come from a node CA, and a
+ * user's certificate from a user CA.
  */
 record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustManager {
 

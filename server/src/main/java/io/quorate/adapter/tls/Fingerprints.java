@@ -61,7 +61,7 @@ final class Fingerprints {
 
     /**
      * The fingerprints of all equivalent encodings of a verified certificate. Anyone can re-encode
-     * a certificate, so the CA may have issued any of them.
+     * a certificate, so the presented encoding may differ from the one that the CA issued.
      */
     static List<String> ofAllForms(X509Certificate certificate) {
         try {
@@ -78,7 +78,7 @@ final class Fingerprints {
         }
     }
 
-    /** The signature algorithm in the signed body, after the optional version and the serial. */
+    /** Reads a certificate body's signature algorithm. It follows the version and serial number. */
     private static byte[] signatureAlgorithm(byte[] body) {
         ByteBuffer fields = content(ByteBuffer.wrap(body));
         if (fields.get(0) == VERSION) content(fields);

@@ -18,8 +18,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Checks that a node's certificate has the names that others will look for, and works. {@code
- * clientHost} is the host that clients are told to dial, if they may speak TLS.
+ * Checks that a node's own certificate works, and has the names that peers and clients expect.
+ * {@code clientHost} is the host that clients are told to dial; empty if clients cannot use TLS.
  */
 record OwnCertificateCheck(CertificateNames names, NodeId node, Optional<String> clientHost)
         implements CertificateStore.Check {

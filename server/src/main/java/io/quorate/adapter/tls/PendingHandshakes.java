@@ -24,14 +24,14 @@ final class PendingHandshakes {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The limit on bytes received by all pending handshakes, which pile up while they wait for the
-     * handshake thread. A normal handshake has 2 to 5 KiB.
+     * The limit on bytes received by all pending TLS handshakes. These bytes pile up while the
+     * handshakes wait for the handshake thread. A normal handshake has 2 to 5 KiB.
      */
     static final long BYTES_MAX = 32 << 20;
 
     /**
-     * The limit on pending handshakes. Each takes about 20 KiB of heap, and the handshake thread
-     * could not finish more within the timeout.
+     * The limit on pending handshakes. Each takes about 20 KiB of heap. A higher limit would not
+     * help, because the handshake thread could not finish more of them within the timeout.
      */
     static final int COUNT_MAX = 4_096;
 
@@ -107,7 +107,7 @@ final class PendingHandshakes {
             return true;
         }
 
-        /** Whether a handshake limit closed the connection. Its failure is then already counted. */
+        /** Whether a handshake limit closed the connection and already reported the failure. */
         boolean hasFailed() {
             return hasFailed;
         }

@@ -144,7 +144,10 @@ public final class TlsPort {
             }
         }
 
-        /** Picks the ALPN protocol; null refuses all. Prefers HTTP/2: proxies need it for gRPC. */
+        /**
+         * Picks the ALPN protocol, or returns null to refuse all offered ones. Prefers HTTP/2,
+         * because proxies need it for gRPC.
+         */
         private String choose(List<String> offered) {
             boolean hasHttp1 = offered.contains(Protocol.HTTP_1.alpn());
             boolean hasHttp2 = offered.contains(Protocol.HTTP_2.alpn());
@@ -154,8 +157,8 @@ public final class TlsPort {
 
         /**
          * Passes a connection to the later handlers after its TLS handshake. At the peer port, a
-         * caller without a node certificate stays connected only to receive its refusal, so the
-         * handshake's time and byte limits still apply to it.
+         * caller without a node certificate stays connected only to receive an error. So the
+         * handshake's time and byte limits still apply to that caller.
          */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =

@@ -5,9 +5,9 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
 /**
- * Closes a connection whose peer makes TLS write but never reads. TLS answers each KeyUpdate by
- * itself (RFC 8446, section 4.6.3), so no higher protocol's limit sees these records pile up. One
- * for each connection, between the socket and TLS.
+ * Closes a connection whose peer triggers TLS responses but never reads them. TLS answers each
+ * KeyUpdate by itself (RFC 8446, section 4.6.3), so the limits of higher protocols do not count
+ * these responses. Each connection has one such handler, between the socket and TLS.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A channel that fails to close is closed.
 final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {

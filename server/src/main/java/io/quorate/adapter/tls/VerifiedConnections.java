@@ -89,8 +89,8 @@ final class VerifiedConnections {
     }
 
     /**
-     * Closes a connection gracefully, and by force after the grace period. Otherwise HTTP/2 would
-     * wait for all its streams to end.
+     * Closes a connection gracefully, and then by force once the grace period is over. Without the
+     * forced close, HTTP/2 would wait for all streams to end.
      */
     private static void close(Channel connection) {
         var _ = connection.close();

@@ -94,7 +94,7 @@ public final class FailureDetector {
         received(message, SwimTransport.DATAGRAM);
     }
 
-    /** Decodes a message, and drops it if it names anyone but the actual sender. */
+    /** Decodes a message, and drops it if its claimed sender is not the actual sender. */
     private Optional<SwimMessage> decode(NodeId sender, ByteBuffer bytes) {
         return codec.decode(bytes).filter(message -> message.from().equals(sender));
     }

@@ -38,13 +38,13 @@ import java.util.function.Function;
  */
 public final class InternalClient implements AutoCloseable {
 
-    /** The timeout of a status call: below the poll interval, so a hung member delays nothing. */
+    /** The timeout of a status call. It ends before the next poll, even if a member hangs. */
     private static final long STATUS_MILLIS_MAX = 800;
 
     /** The timeout of a sign-in. It is long, as many passwords may be queued for slow hashing. */
     private static final long SIGN_IN_MILLIS_MAX = 9_000;
 
-    /** The timeout of a read or write of keys, which is longer than most elections. */
+    /** The timeout for reading or writing keys. It is longer than most elections take. */
     private static final long KEYS_MILLIS_MAX = 3_000;
 
     private final EventLoopGroup loop;
@@ -87,9 +87,10 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * A copy of this client that uses a browser's address and secret: a token or an API key, empty
-     * only to sign in. This node forwards its calls to other members, so the secret never leaves
-     * this machine.
+     * A copy of this client that acts for a browser, with the browser's address and secret. The
+     * secret is a token or an API key, and is empty only for a sign-in. Calls to other members go
+     * through this node, which forwards them without the secret. So the secret never leaves this
+     * machine.
      */
     public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
         return new InternalClient(this, browser, secret.orElse(""));

@@ -63,7 +63,7 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** The methods for inspecting a member, served to operators even while others are refused. */
+    /** Methods for inspecting a member. They are served even while it refuses all other methods. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final Set<String> READ_ONLY =

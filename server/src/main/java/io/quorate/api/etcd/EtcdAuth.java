@@ -44,8 +44,8 @@ final class EtcdAuth {
     private EtcdAuth() {}
 
     /**
-     * Adds a user. Quorate creates root itself, so before an etcd client enables authentication,
-     * adding root only sets its password.
+     * Adds a user. In Quorate, root always exists. So if an etcd client adds root before it enables
+     * authentication, the call only sets root's password.
      */
     static CompletableFuture<Etcd.HeaderResponse> addUser(
             EtcdCall call, Etcd.UserPasswordRequest request) {
@@ -138,8 +138,8 @@ final class EtcdAuth {
     }
 
     /**
-     * Deletes a role. The role root is special until an etcd client enables authentication: it is
-     * kept, and only revoked from all users except the anonymous user.
+     * Deletes a role. Until an etcd client enables authentication, the role "root" is not really
+     * deleted. Instead it is revoked from all users except the anonymous user.
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
@@ -256,7 +256,7 @@ final class EtcdAuth {
 
     /**
      * Sends a change to users or roles, and translates its errors to etcd's. {@code ofName} is the
-     * error to return if the user or role already exists, or does not exist.
+     * error to return if the name to add already exists, or the name to change is missing.
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

@@ -11,13 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member accepts etcd's clients. It refuses them while it is far behind after
- * its start, and once it is removed from the cluster. These clients spread their calls over all
- * members that respond, and expect a member in either state not to respond. Runs on the event loop.
+ * Decides whether this member accepts etcd's clients. The member refuses them while it is far
+ * behind after its start, and once it is removed from the cluster. These clients spread their calls
+ * over all members that respond. They expect a lagging or removed member not to respond. Runs on
+ * the event loop.
  */
 final class EtcdAvailability {
 
-    /** How long after its start a member without a leader lets calls wait for one. */
+    /** For this long after a member starts, calls may wait for the member to find a leader. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A member counts as far behind if it has had a leader this long and has not caught up. */
@@ -30,7 +31,7 @@ final class EtcdAvailability {
     private final RightsSync sync;
     private final long startNanos = System.nanoTime();
 
-    /** Completes when calls stop waiting for this member to catch up. */
+    /** Incoming calls wait for this member to catch up. This future ends their wait. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     private long leaderlessNanos = startNanos;

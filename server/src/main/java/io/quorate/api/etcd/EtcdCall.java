@@ -73,7 +73,7 @@ final class EtcdCall {
      */
     private static final long ATTEMPT_MILLIS = 2_000;
 
-    /** The timeout of a call with a password, whose hash may queue for seconds on a busy member. */
+    /** The timeout of a call with a password. On a busy member, hashing may queue for seconds. */
     private static final long PASSWORD_MILLIS = 30_000;
 
     private static final Metadata.Key<String> TOKEN =
@@ -286,8 +286,9 @@ final class EtcdCall {
         }
 
         /**
-         * Whether this is a lock or campaign request that already has a key in the queue. As in
-         * etcd, such a request is retried however long the cluster takes to elect a leader.
+         * Whether this is a lock or campaign request whose key is already in the lock's queue. As
+         * in etcd, such a request is retried without a time limit while the cluster elects a
+         * leader.
          */
         private boolean waitsInItsPlace() {
             return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
@@ -439,7 +440,7 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // This raises the revision and changes nothing else: at revision 0 there is no key limit.
+        // Setting "no key limit" only raises the revision: a store at revision 0 has no limit yet.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

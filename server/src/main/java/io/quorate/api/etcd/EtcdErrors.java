@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Translates Quorate's errors into etcd's. It must precede anything that may refuse a call. */
+/** Translates Quorate's errors into etcd's. Must wrap every interceptor that may refuse a call. */
 final class EtcdErrors implements ServerInterceptor {
 
     /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
@@ -73,8 +73,8 @@ final class EtcdErrors implements ServerInterceptor {
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
         Optional<EtcdError> error = of(detail.getReason(), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
-        // Clients end a stream for good after "no leader", so send that error only to a client that
-        // set the require-leader header.
+        // After a "no leader" error, etcd's clients never reopen a stream. So send that error only
+        // to a client that set the require-leader header.
         boolean mayEnd =
                 EtcdCall.needsLeader(headers) && detail.getReason() != ErrorReason.SHUTTING_DOWN;
         return !method.getType().serverSendsOneMessage()

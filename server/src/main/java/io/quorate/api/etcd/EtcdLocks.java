@@ -170,8 +170,9 @@ final class EtcdLocks {
     }
 
     /**
-     * Tells the caller that it holds the lock, once this member has applied the lock's revision or
-     * has given up waiting. An error would leave the caller holding the lock without knowing.
+     * Tells the caller that it holds the lock. First waits until this member has applied the lock's
+     * revision, but reports success even if that wait fails. After an error, the caller would hold
+     * the lock without knowing.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(
@@ -215,7 +216,7 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // With a valid value size, INVALID must be about the leader key, so report "not leader".
+        // If the value is not too large, INVALID means a bad leader key: report "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

@@ -147,7 +147,7 @@ final class EtcdRanges {
         private final boolean takesOnlyOne;
         private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
 
-        /** A multi-page range's keys, serialized: objects would take four times the heap. */
+        /** The keys collected from several pages, serialized. Objects would take 4x the heap. */
         private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
 
         private long keys;
@@ -193,7 +193,8 @@ final class EtcdRanges {
 
         /**
          * Adds a page, and returns whether to read on. An oversized range is cut short if the
-         * request has a limit. Otherwise it fails, because Kubernetes would ignore {@code more}.
+         * request has a limit. Without a limit the request fails, because Kubernetes would ignore
+         * the {@code more} flag and take the partial result as complete.
          */
         private boolean add(RangeResponse page) {
             isComplete = page.getLast();

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One attempt at an etcd transaction. Quorate's transactions cannot read at a past revision, nor
- * serve a put with {@code ignore_value} or {@code ignore_lease}. So this class does those reads
- * beforehand. The transaction commits only if the keys of such puts have not changed since; past
- * revisions never change. Runs on the event loop.
+ * One attempt at an etcd transaction. Quorate's transactions cannot read at a past revision, so
+ * this class does such reads beforehand. Their results never change. For a put with {@code
+ * ignore_value} or {@code ignore_lease}, this class also reads the key beforehand. The transaction
+ * then commits only if that key has not changed since. Runs on the event loop.
  */
 final class EtcdTxn {
 
@@ -93,9 +93,9 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether a read at this negative revision fails as "compacted", as it does in an etcd
-     * transaction. etcd's lowest allowed revision is -1 until the first compaction, and 0
-     * afterwards. Outside transactions it does not check.
+     * Whether a read at this negative revision must fail as "compacted". In a transaction, etcd
+     * allows revisions down to -1 before the first compaction, and down to 0 afterwards. Outside
+     * transactions, etcd does not make this check.
      */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);
@@ -129,8 +129,8 @@ final class EtcdTxn {
     }
 
     /**
-     * Adds a result's size to the transaction's read total, and throws if that exceeds the limit.
-     * For reads that this node makes in advance, such as those at a past revision.
+     * Adds a result's size to the bytes that the transaction has read, and throws if the total is
+     * too large. Used for reads made before the transaction is proposed, as at a past revision.
      */
     private <M extends Message> M count(M found) {
         readBytes += found.getSerializedSize();

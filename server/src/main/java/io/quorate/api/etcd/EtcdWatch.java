@@ -53,7 +53,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private Runnable requestProgress = () -> {};
     private long heldBytes;
 
-    /** The buffered bytes not yet charged to the node's memory limit, {@link #partial}. */
+    /** The buffered bytes not yet reported to {@link #partial}, which enforces a memory limit. */
     private long unreportedBytes;
 
     private long through;
@@ -146,7 +146,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return stream.mayRead(this);
     }
 
-    /** The stream's next watch to send: this one, unless another is sending fragments. */
+    /** Which watch sends next: any that is midway through a fragmented response, else this one. */
     EtcdWatch nextToSend() {
         return stream.nextToSend(this);
     }

@@ -45,8 +45,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     private final Set<EtcdWatch> awaited = new HashSet<>();
 
     /**
-     * The id of the watch whose fragments are being sent. etcd's Go client drops whatever comes
-     * between fragments, so other watches wait, and their finished responses are deferred.
+     * The id of the watch whose response is being sent in fragments. etcd's Go client drops any
+     * other response that arrives between the fragments. So the other watches must wait to send.
      */
     private Optional<Long> fragmentsOf = Optional.empty();
 
@@ -128,7 +128,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return kept.build();
     }
 
-    /** Cuts an overlong key to one byte over the limit, which keeps its order among valid keys. */
+    /** Cuts an overlong key to the limit plus one byte. It sorts as before among valid keys. */
     private static ByteString bounded(ByteString key) {
         return key.size() <= Limits.KEY_BYTES_MAX
                 ? key
@@ -169,13 +169,14 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     /**
      * Answers a progress request once all watches have caught up. After a reconnect, a client
      * resumes all its watches after the reported revision. So every watch must have reached that
-     * revision, or events would be lost. And none may have sent a later event, or that would be
-     * repeated.
+     * revision, or the client would miss events. No watch may have sent a later event, or the
+     * client would get that event twice.
      */
     private void checkProgress(boolean asksAtOnce) {
         if (watches.isEmpty()) progressTarget = 0;
         if (progressTarget == 0 || !awaited.isEmpty() || call.hasEnded()) return;
-        // Send no progress below a watch's start revision: its client would resume too early.
+        // Report no progress if a watch starts at a future revision. After a reconnect, the client
+        // would resume that watch from the reported revision, which is too early.
         if (watches.values().stream().anyMatch(EtcdWatch::startsInFuture)) {
             progressTarget = 0;
             return;
@@ -213,7 +214,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (awaited.remove(watch)) checkProgress(false);
     }
 
-    /** The watch that must send next: the one that is sending fragments, or else the given one. */
+    /** The next watch to send: one that has fragments left to send, or else {@code watch}. */
     EtcdWatch nextToSend(EtcdWatch watch) {
         return fragmentsOf.map(watches::get).orElse(watch);
     }

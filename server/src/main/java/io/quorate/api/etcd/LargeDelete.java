@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Deletes a range that is too large for an ordinary delete. If a bulk delete is also too large, or
- * lacks disk space, deletes in parts that each have their own revision. Runs on the event loop.
+ * Deletes a range that is too large for an ordinary delete. It first tries one bulk delete. If that
+ * is also too large, or lacks disk space, it deletes the range in parts, each with its own
+ * revision. Runs on the event loop.
  */
 final class LargeDelete {
 
@@ -66,8 +67,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // Read at least two keys: the last key read is the exclusive end of the range to delete
-        // next, and a single value may fill a page.
+        // Read on until there are two keys, since one page may hold only one. The last key read is
+        // the exclusive end of the next delete, so a single key would delete nothing.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)
@@ -79,7 +80,7 @@ final class LargeDelete {
         return pages.stream().mapToInt(RangeResponse::getKvsCount).sum();
     }
 
-    /** The exclusive end of the next part: the last key read, or the end of the range. */
+    /** The exclusive end of the next sub-range to delete: the last key read, or the range's end. */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();
         return last.getLast() && keysIn(pages) <= partKeys

@@ -8,10 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the memory that a node's etcd watches use to buffer a revision's events until all of them
- * have arrived. Over the limit, all watches pause except the one that has been buffering longest.
- * That watch continues even if its client reads nothing; what it sends counts against the memory
- * budget for responses. Used on the event loop.
+ * Limits the memory for incomplete revisions: an etcd watch buffers a revision's events until all
+ * of them have arrived. Over the limit, all of the node's watches pause, except the one that has
+ * been buffering longest. That watch continues even if its client reads nothing. Its unread
+ * responses count against the memory budget for responses. Used on the event loop.
  */
 final class PartialRevisions {
 
@@ -26,7 +26,7 @@ final class PartialRevisions {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether a watch may take more events. If memory is short, it is woken later to ask again. */
+    /** Whether a watch may take more events. A watch refused for lack of memory is woken later. */
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
         if (watch.equals(first())) return true;
@@ -55,8 +55,8 @@ final class PartialRevisions {
     }
 
     /**
-     * Wakes all paused watches, or if the buffers are over the limit, only the one that has been
-     * buffering longest.
+     * Wakes all paused watches. If their buffered events exceed the memory limit, wakes only the
+     * watch that has been buffering longest.
      */
     void wake() {
         if (bytes > bytesMax) {

@@ -71,7 +71,7 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
                 .setMaxCreateRevision(request.getMaxCreateRevision());
     }
 
-    /** The read that counts the range's keys. etcd ignores the limit and filters for that. */
+    /** The read that counts the range's keys. As in etcd, the count ignores limit and filters. */
     TxnRead.Builder count() {
         var read = TxnRead.newBuilder().setContent(RangeContent.RANGE_CONTENT_COUNT);
         return keys.isOne() ? read.setKey(keys.start()) : read.setRange(keys.range());

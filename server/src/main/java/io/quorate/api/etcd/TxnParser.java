@@ -10,7 +10,7 @@ import java.util.List;
 /** Parses an etcd transaction into steps. Throws etcd's error if it breaks etcd's rules. */
 final class TxnParser {
 
-    /** How many more operations are allowed. It bounds the quadratic search for repeated keys. */
+    /** How many more operations are allowed. The limit bounds the quadratic duplicate-key check. */
     private int left = Limits.TXN_TOTAL_MAX;
 
     private TxnParser() {}

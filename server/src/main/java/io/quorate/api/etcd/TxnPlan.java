@@ -41,16 +41,17 @@ final class TxnPlan {
             new IdentityHashMap<>();
 
     /**
-     * How many more steps may be duplicated. Moving a nested condition to the front copies the
-     * steps around it into both of its branches.
+     * How many more steps may be duplicated. When a nested transaction's condition is moved to the
+     * front, the steps before and after it are copied into both of its branches.
      */
     private long copiesLeft = Limits.TXN_TOTAL_MAX;
 
     private long revision;
 
     /**
-     * Moves nested conditions ahead of the operations that could affect them, as etcd evaluates
-     * conditions first. That duplicates operations; throws etcd's error if too many.
+     * Moves nested conditions ahead of the operations that could affect them, because etcd
+     * evaluates all conditions first. The operations are then copied into both branches. Throws
+     * etcd's error if that takes too many copies.
      */
     TxnPlan(TxnStep.Branch steps) {
         root = steps.map(this::hoist);
@@ -158,9 +159,9 @@ final class TxnPlan {
     }
 
     /**
-     * Translates a compare. Quorate's compares accept neither empty ranges nor negative numbers,
-     * but the result of such a compare is known in advance. If it is true, this returns empty. If
-     * it is false, this returns a compare that always fails.
+     * Translates an etcd compare. Quorate's compares accept neither empty ranges nor negative
+     * numbers, but the result of such a compare is known in advance. One that is always true
+     * becomes empty. One that is always false becomes a valid compare that always fails.
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);

@@ -46,9 +46,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean isCancelled;
 
     /**
-     * The request of a unary call, held here until the client half-closes. If it were sent at once,
-     * gRPC would buffer it until then, and leak the buffer if the call is cancelled or refused
-     * first.
+     * The request of a unary call, held in this field until the client half-closes. If the request
+     * were forwarded earlier, gRPC would buffer it until the half-close. That buffer would leak if
+     * the call were cancelled or refused first.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
@@ -214,8 +214,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /**
      * The error for a forwarded call that the leader has not answered. Empty for a stream that
-     * reached the leader, because the outcome of its pending operations is unknown. The client
-     * would take an error from this method to mean that they had no effect.
+     * reached the leader. The pending operations of such a stream may have taken effect, but an
+     * error would tell the client that they had not.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -37,8 +37,9 @@ public final class ForwardingChannels {
     private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
 
     /**
-     * How long the leader may be silent before this node pings it, the shortest that gRPC allows.
-     * Otherwise a long call, such as for a lock, could wait for a machine that has vanished.
+     * How long the leader may be silent before this node pings it. gRPC allows no shorter time.
+     * Without pings, a long call such as a lock request could keep waiting on a machine that has
+     * vanished.
      */
     private static final long SILENCE_SECONDS_MAX = 10;
 

@@ -18,9 +18,9 @@ public record ClientWrite<T>(
         BiFunction<Outcome, ReplicaPosition, T> response) {
 
     /**
-     * The outcome to report to the client. If a client reuses a sequence number for a different
-     * write, and the checksums collide, the state machine takes it for a retry and returns the
-     * earlier write's outcome. An outcome of the wrong kind reveals that, and is turned into a
+     * The outcome to report to the client. A client may reuse a sequence number for a different
+     * write. If the two writes' checksums also collide, the state machine sees a retry and returns
+     * the earlier write's outcome. So an outcome that does not fit this write is turned into a
      * rejection.
      */
     public Outcome validate(Outcome outcome) {

@@ -67,8 +67,9 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The id of a fencing token's keyspace. An unknown name gives an unused id, so the token counts
-     * as stale. Throws a gRPC error if the keyspace is not in this group.
+     * The id of the keyspace that a fencing token names. For an unknown name, returns an id that no
+     * keyspace has, so that the token is rejected as stale. Throws a gRPC error if the keyspace may
+     * be in another group.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -98,8 +99,9 @@ public record KeyspaceResolver(
      * Resolves the keyspace of a write. The write stays bound to this keyspace, even if the name is
      * later reused.
      *
-     * @param then may throw a gRPC error. If the keyspace is known at once, the error passes
-     *     through this method. Otherwise it fails the call
+     * @param then may throw a gRPC error. If the keyspace is already known, {@code then} runs at
+     *     once and this method throws that error. If {@code then} runs later, the error fails the
+     *     call
      */
     public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
         resolve(ofWrite(write), write.getKeyspace(), call, then);

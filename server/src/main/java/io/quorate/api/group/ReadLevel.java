@@ -148,8 +148,8 @@ public sealed interface ReadLevel {
         @Override
         public ReplicaInput.Request read(ReadCallback callback) {
             if (token.isNew()) return EVENTUAL.read(callback);
-            // The session has used a group that is too new for this node to know. A linearizable
-            // read makes the node catch up first.
+            // The client's session token names a group that this node has not yet heard of. A
+            // linearizable read makes the node catch up first.
             if (token.usesGroupAfter(lastGroup)) return LINEARIZABLE.read(callback);
             Floor floor = token.requiredFloor(guarantees);
             return new ReplicaInput.ReadSession(floor, waitNanosMax, callback);

@@ -92,8 +92,8 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. If the command repeats a write that
-     * was already applied, the error carries a response header.
+     * The error for a command that the state machine rejected. If the command is a retry of an
+     * applied write, the error includes a response header, which tells the client the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection, calls);

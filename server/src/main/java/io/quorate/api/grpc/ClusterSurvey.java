@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * What the nodes have reported about their groups and rings, over several rounds of polling. A
- * member counts as caught up once it has applied what was committed at the first round. The target
- * is fixed because the members of a busy group are never all at the same index.
+ * member counts as caught up once it has applied what was committed at the first round. Later
+ * commits are ignored, because the members of a busy group are never all at the same index.
  */
 final class ClusterSurvey {
 
@@ -35,7 +35,7 @@ final class ClusterSurvey {
     private final Map<Integer, Long> committed = new TreeMap<>();
     private final Set<NodeId> olderReleases;
 
-    /** {@code olderReleases} are the nodes whose release reports no rings and no write quorums. */
+    /** {@code olderReleases} are the nodes too old to report their rings and write quorums. */
     ClusterSurvey(Map<NodeId, ListGroupsResponse> firstRound, Set<NodeId> olderReleases) {
         this.olderReleases = olderReleases;
         responses.putAll(firstRound);
@@ -99,9 +99,9 @@ final class ClusterSurvey {
 
     /**
      * A ring's availability. Nodes of an older release do not report which rings they serve. Such a
-     * node is assumed to serve the ring if it has fully joined it, unless it has told this node's
-     * replica otherwise. {@code peers} is that replica's view of the others; empty if this node has
-     * no replica.
+     * node is assumed to serve a ring that it has fully joined, unless the local replica has heard
+     * otherwise. {@code peers} is the local replica's view of the other replicas; empty if this
+     * node has no replica.
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));

@@ -299,8 +299,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Applies the limits for unauthenticated callers to etcd's API. All its methods need them,
-     * because they read the request before the caller is authenticated.
+     * Applies the limits for unauthenticated callers to etcd's API. Every etcd method needs these
+     * limits, because its request is read before the caller is authenticated.
      */
     private static UnauthenticatedLimiter limiterOfEtcdApi(AccessControl access) {
         return new UnauthenticatedLimiter(

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /** Places and describes keyspaces that have their own group or ring. Runs on the event loop. */
 final class KeyspacePlacement {
 
-    /** How long a keyspace deletion's response may wait until the name can be used again. */
+    /** After deleting a keyspace, the response waits at most this long for the name to be free. */
     private static final long NAME_RELEASE_SECONDS_MAX = 2;
 
     private final EventLoop loop;
@@ -121,7 +121,10 @@ final class KeyspacePlacement {
         return localGroups.zones();
     }
 
-    /** The named engine; this group's for an empty name. Throws a gRPC error for an unknown one. */
+    /**
+     * The consensus engine with this name, or this group's engine if the name is empty. Throws a
+     * gRPC error for an unknown name.
+     */
     EngineKind engine(String word) {
         if (word.isEmpty()) return group.engine();
         List<String> all = Stream.of(EngineKind.values()).map(EngineKind::word).toList();
@@ -163,8 +166,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * All keyspaces of the cluster. Group 1 lists their names, and the details of each come from
-     * this node's replica of the group that stores it.
+     * All keyspaces of the cluster. Group 1 lists their names. A keyspace's details come from the
+     * local replica of the group that stores the keyspace.
      */
     List<Keyspace> keyspaces() {
         Map<GroupId, ServedGroup> held =
@@ -190,8 +193,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * Called when this node stops serving the group. Sends the responses to keyspace deletions,
-     * which were held back until the keyspace's name could be reused.
+     * Called when this node stops serving the group. Now answers the requests to delete its
+     * keyspace. Those responses had to wait until the keyspace's name was free for reuse.
      */
     void ended() {
         end.complete(null);

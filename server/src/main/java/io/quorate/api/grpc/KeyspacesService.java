@@ -207,7 +207,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         recovery.recover(request, responses);
     }
 
-    /** Resolves the name of a keyspace of this group or, in group 1, of a quorum keyspace. */
+    /** Resolves a keyspace name in this group. Group 1 also resolves quorum keyspaces' names. */
     private void resolveName(String name, StreamObserver<?> responses, IntConsumer then) {
         Requests.check(Keyspaces.whyInvalidName(name));
         group.names().with(placement::quorumKeyspace).resolve(name, responses, then);

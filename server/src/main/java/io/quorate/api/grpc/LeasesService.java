@@ -72,8 +72,8 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     /**
      * Serves a stream of lease renewals, one at a time. The next request is read only after the
-     * previous one is answered, and is served only once that response has been sent. So a client
-     * that does not read has at most one response buffered here.
+     * previous response is queued. It is served only after that response has left the send buffer.
+     * So if a client does not read, this node buffers at most one response for it.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {

@@ -47,7 +47,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** A snapshot is released if no client has read it for this long. */
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** The most bytes per snapshot read. They fit the largest message that a client accepts. */
+    /** The most bytes per snapshot read. This stays within a client's message size limit. */
     private static final int READ_BYTES_MAX = 1 << 20;
 
     /** How many reads may wait for the rate limiter: several times what a client sends at once. */
@@ -60,7 +60,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** How often the reads that wait for the rate limiter are retried. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** A snapshot and its number of holders. Clients share it if nothing was written in between. */
+    /** A snapshot and how many clients hold it. New clients share it until the next write. */
     private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {
 
         HeldSnapshot usedAt(long nowNanos) {

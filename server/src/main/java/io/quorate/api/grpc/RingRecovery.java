@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Recovers a ring at an operator's request, by giving up on replicas that are leaving the ring but
- * do not respond. No replica may decide that by itself. Runs on the event loop.
+ * Recovers a quorum keyspace's replica set (ring) by giving up on leaving replicas that do not
+ * respond. Only an operator may decide this, never a replica. Runs on the event loop.
  */
 record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
 

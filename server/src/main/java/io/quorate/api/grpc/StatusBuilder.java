@@ -162,7 +162,10 @@ record StatusBuilder(
         };
     }
 
-    /** The phase of the membership change. It counts as settled only once all groups finish. */
+    /**
+     * The phase of the membership change. Group 1 reports it as settled only after every group on
+     * this node has completed the change.
+     */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {
             case SETTLED ->

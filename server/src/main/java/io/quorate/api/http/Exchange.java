@@ -99,8 +99,8 @@ final class Exchange {
     /**
      * Translates an HTTP request into a call, and starts it.
      *
-     * @param body counts against the memory budget for requests until the messages parsed from it
-     *     are counted instead
+     * @param body is charged to the memory budget for requests. After parsing, the parsed messages
+     *     are charged instead
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, LocalClient client, Attributes connection) {
@@ -287,7 +287,7 @@ final class Exchange {
         return null;
     }
 
-    /** {@code then} runs on the event loop after the step, with the step's exception, if any. */
+    /** Runs the step, then calls {@code then} on the event loop with any exception it threw. */
     private void run(int bytes, Step step, Consumer<Optional<Throwable>> then) {
         isBusy = true;
         isInPool = bytes > INLINE_BYTES_MAX;

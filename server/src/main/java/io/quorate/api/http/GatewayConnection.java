@@ -40,7 +40,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final long IDLE_SECONDS = 60;
 
-    /** How long a stopping node keeps an idle connection, so a late request gets an error. */
+    /** How long a stopping node keeps idle connections, to answer late requests with an error. */
     private static final long STOPPING_IDLE_SECONDS = 1;
 
     private static final int PIECE_BYTES = 1 << 10;
@@ -70,7 +70,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
      */
     private boolean isDraining;
 
-    /** Whether the node is stopping, so that new requests are refused as not done. */
+    /** Whether the node is stopping. New requests are then refused without being executed. */
     private boolean isStopping;
 
     GatewayConnection(

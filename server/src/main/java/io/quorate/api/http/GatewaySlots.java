@@ -3,8 +3,9 @@ package io.quorate.api.http;
 import io.netty.channel.Channel;
 
 /**
- * Limits the number of HTTP API connections and their HTTP/2 streams, in proportion to the heap
- * size. Each takes one slot, which a watch may hold for days. Runs on the event loop.
+ * Limits the number of HTTP API connections and HTTP/2 streams, in proportion to the heap size. A
+ * slot is the permit for one connection or stream. A watch may hold its slot for days. Runs on the
+ * event loop.
  */
 final class GatewaySlots {
 
@@ -23,7 +24,7 @@ final class GatewaySlots {
         free = heapBytes / HEAP_DIVISOR / SLOT_BYTES;
     }
 
-    /** Takes a slot until the channel closes, if one is free. */
+    /** Counts a connection toward the limit until it closes; false if the limit is reached. */
     boolean take(Channel channel) {
         if (free == 0) return false;
         free--;

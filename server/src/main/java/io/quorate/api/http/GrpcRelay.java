@@ -122,7 +122,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         return !client.isActive();
     }
 
-    /** Closes the stream when the client resets it, or unread frames would keep it active. */
+    /** Closes the stream on a client's reset. Otherwise unread frames would keep it active. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (!(event instanceof Http2ResetFrame)) return;

@@ -86,10 +86,10 @@ final class KeyResponses {
     }
 
     /**
-     * The HTTP status for an error. It is 504 unless the request surely had no effect. Otherwise it
-     * comes from the error's row in {@link ApiError}, or from the gRPC code if no row has this
-     * reason and code. TOO_LARGE always uses its row, although quorum keyspaces send it with
-     * another code.
+     * The HTTP status for an error. It is 504 if the request may have taken effect. Otherwise it
+     * comes from the {@link ApiError} with the same reason and gRPC code. If none matches, it comes
+     * from the gRPC code alone. TOO_LARGE matches by reason only, because quorum keyspaces send it
+     * with another gRPC code.
      */
     private static int httpStatus(Status status, ErrorDetail detail) {
         if (detail.getOutcome() != OperationOutcome.NOT_DONE) return 504;

@@ -72,7 +72,7 @@ final class Parameters {
                         });
     }
 
-    /** Rejects unread parameters, so that a misspelled one is not silently ignored. */
+    /** Rejects parameters that no handler asked for, so that a typo is not silently ignored. */
     void refuseRest() {
         if (!unread.isEmpty())
             throw HttpRefusal.invalid(

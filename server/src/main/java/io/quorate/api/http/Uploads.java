@@ -22,7 +22,10 @@ final class Uploads {
         return budget.acquire(more) && bytes <= budget.bytesMax() / 2;
     }
 
-    /** Stops counting a fully arrived body as an upload. It still counts as request memory. */
+    /**
+     * Stops counting a body toward the upload limit once it has fully arrived. The body still
+     * counts toward the limit on request memory.
+     */
     void complete(long ofBody) {
         bytes -= ofBody;
     }

@@ -66,7 +66,7 @@ final class MultiTxnParts {
         return parts.stream().filter(part -> part.place().group().equals(group)).toList();
     }
 
-    /** The command for all parts. Throws a gRPC error if a part is invalid. */
+    /** Builds the whole transaction as one command. Throws a gRPC error if a part is invalid. */
     Command.MultiTxn command() {
         return new Command.MultiTxn(groups().stream().map(this::joined).toList());
     }

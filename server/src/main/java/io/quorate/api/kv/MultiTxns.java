@@ -52,8 +52,9 @@ public record MultiTxns(
     }
 
     /**
-     * Runs a transaction. This node's keyspace list and cluster version come from group 1 and may
-     * be stale, so before refusing because of them, it catches up and checks again.
+     * Runs a transaction. This node's copies of the keyspace list and the cluster version may be
+     * stale. If they would cause a refusal, the node first catches up with group 1, which stores
+     * them, and checks again.
      */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         check(request);
@@ -122,9 +123,9 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group. That
-     * holds even after a restart, when the log replay of group 1, which lists all keyspaces,
-     * briefly brings the keyspace back.
+     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group. After a
+     * restart, replaying the log of group 1 (the metadata group) briefly lists such a keyspace
+     * again. The result is empty even then.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
@@ -156,7 +157,7 @@ public record MultiTxns(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
                         (outcome, position) -> parts.response(outcome, position, headers, session));
-        // The two-phase commit driver delays this write's response until the transaction ends.
+        // The two-phase commit driver responds to this write only when the transaction has ended.
         ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
         group.mailbox().post(txns.begin(group.failures().group(), input));
     }

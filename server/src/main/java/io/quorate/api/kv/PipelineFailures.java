@@ -82,8 +82,8 @@ public final class PipelineFailures {
     }
 
     /**
-     * The error that ends a stream: {@code last}, with its outcome set to "not done". That outcome
-     * applies to the operations that got no response.
+     * The error that ends a stream: a copy of {@code last} with the outcome NOT_DONE. This tells
+     * the client that the operations without a response did not take effect.
      */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
         return GrpcErrors.withDetail(

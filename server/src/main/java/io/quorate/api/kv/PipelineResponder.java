@@ -25,7 +25,7 @@ public final class PipelineResponder {
     private long firstReadNanos;
     private long firstWriteNanos;
 
-    /** {@code send} sends a response, and is told the bytes of its results. */
+    /** {@code send} sends a response. Its second argument is the size of the results, in bytes. */
     public PipelineResponder(ObjLongConsumer<PipelineResponse> send) {
         this.send = send;
     }

@@ -20,7 +20,7 @@ abstract sealed class PipelineStep
 
     final PipelineStream stream;
 
-    /** What the operation is charged in the request budget. */
+    /** The bytes that this operation holds in the node's memory budget for requests. */
     final int requestBytes;
 
     final long arrivedNanos = System.nanoTime();

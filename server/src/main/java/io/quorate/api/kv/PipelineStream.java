@@ -39,7 +39,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
-    /** Gets pause while the results that the client has not read yet add up to this many bytes. */
+    /** The stream delays get operations while this many bytes of results await the client. */
     private static final int RESULT_BYTES_MAX = 4 << 20;
 
     /** How many operations with large results may be in flight at once. */
@@ -61,7 +61,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
-    /** The last batch's operations that a later task on the event loop has yet to validate. */
+    /** The last batch's operations that are not validated yet. A later loop task validates them. */
     private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
 
     /** The operations that have not begun, in the order sent. */
@@ -310,8 +310,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Ends the stream after an operation that was not done. Later writes may be on their way to the
-     * log, but must not reach it, because they would overtake the client's retry.
+     * Ends the stream after an operation that was not done. Later writes may already be under way,
+     * and are stopped before they reach the log. Otherwise they would overtake the client's retry.
      */
     void endAfter(PipelineStep last, StatusRuntimeException why) {
         lastIndex = Math.min(lastIndex, last.index);
@@ -319,8 +319,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Whether a write that has begun may still reach the log. It may not once the stream is closed,
-     * or an earlier operation has ended the stream.
+     * Whether a write that has begun is still allowed into the log. False once the stream is
+     * closed, or once an earlier operation has ended the stream.
      */
     boolean mayBeDone(PipelineStep write) {
         return !isClosed && write.index <= lastIndex;
@@ -372,7 +372,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         unchecked.clear();
         waiting.clear();
         held.clear();
-        // A write that has begun keeps its memory until it is done, since the replica holds it.
+        // A started write stays in the memory budget until done: the replica still holds it.
         int kept =
                 started.stream()
                         .filter(step -> !step.isDone() && step instanceof PipelineWrite)

@@ -42,7 +42,7 @@ final class RangePager {
     /** The size of a page, in bytes of keys and values. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** How long an unread view stays open. An open view keeps the store from reclaiming space. */
+    /** How long an idle store snapshot stays open. It keeps the store from reclaiming space. */
     private static final long IDLE_SECONDS_MAX = 10;
 
     /** The most open sorted ranges per node. Each holds megabytes until its client takes them. */
@@ -64,7 +64,7 @@ final class RangePager {
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
-    /** Where a new cursor starts: the first unsent key, or the range's start for a sorted range. */
+    /** The key where a new cursor starts: the first unsent key, or the range's start if sorting. */
     private Bytes next;
 
     private long left;

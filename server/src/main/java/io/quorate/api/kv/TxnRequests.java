@@ -27,8 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Translates transactions to commands, and throws a gRPC error for an invalid one. {@link Limits}
- * checks sizes later, except for the depth, which has to be limited here to protect the stack.
+ * Translates transactions to commands, and throws a gRPC error for an invalid one. The nesting
+ * depth is checked here, to prevent a stack overflow. {@link Limits} checks all other sizes later.
  */
 record TxnRequests(int keyspace) {
 

@@ -12,8 +12,8 @@ import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
 /**
- * Fails a call that has already joined a lock's queue. Its queue entry stays, and the client may
- * yet get the lock, so the error never has the outcome "not done".
+ * Fails a call that has already joined a lock's queue. The client stays in the queue and may still
+ * get the lock. So the error never tells the client that the call was "not done".
  */
 final class EnqueuedCall {
 
@@ -23,15 +23,15 @@ final class EnqueuedCall {
     private EnqueuedCall() {}
 
     /**
-     * Returns an observer that ends the call when it receives a failure. Unless the client's entry
-     * in the lock's queue is gone, it adds to the error message that the client is still queued.
+     * Returns an observer that ends the call when it receives a failure. If the client's entry may
+     * still be in the lock's queue, the observer says so in the error message.
      */
     static StreamObserver<?> of(StreamObserver<?> call) {
         return Observers.ofFailure(
                 why -> Responses.fail(call, toClientStatus((StatusRuntimeException) why)));
     }
 
-    /** The client's error. It says "outcome unknown" if the lock's queue entry may still exist. */
+    /** The error for the client: "outcome unknown" if it may still be queued for the lock. */
     private static StatusRuntimeException toClientStatus(StatusRuntimeException why) {
         Status rpc = GrpcErrors.rpc(why);
         ErrorDetail detail = GrpcErrors.detail(rpc);

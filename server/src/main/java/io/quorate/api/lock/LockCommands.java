@@ -99,9 +99,9 @@ final class LockCommands {
     }
 
     /**
-     * Checks the outcome of a proclaim, which changes an election leader's value. If the leader's
-     * key turned out to be an ordinary key, not an election entry, the proclaim is rejected with a
-     * stale fencing token, as if the key were gone.
+     * Checks the outcome of a proclaim, which changes an election leader's value. The leader's key
+     * may turn out to be an ordinary key instead of an election entry. The proclaim then fails with
+     * a "stale fencing token" error, as if the key were gone.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 /** What locks and elections share. The {@code clock} is monotonic, in nanoseconds. */
 public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
 
-    /** Removes a queue entry and responds. {@code response} is told if the entry still existed. */
+    /** Removes a queue entry and responds. {@code response} learns whether the entry existed. */
     <R> void dequeue(
             Fence place,
             StreamObserver<R> responses,

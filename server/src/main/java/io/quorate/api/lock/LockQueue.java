@@ -118,7 +118,7 @@ record LockQueue(int keyspace, Bytes name) {
                 && live.key().equals(key(lease.getAsLong()));
     }
 
-    /** Whether this version is still a queue entry: attached to the lease that its key names. */
+    /** Whether a key is still in a lock's queue: it must be attached to the lease in its name. */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }
@@ -136,7 +136,7 @@ record LockQueue(int keyspace, Bytes name) {
                 .orElseGet(Rank.First::new);
     }
 
-    /** The last entry that was created before a revision. */
+    /** The last entry in the lock's queue that was created before the given revision. */
     private Optional<KeyVersion> last(KeyValueView view, long before) {
         return best(view, place -> created(place) < before, (one, other) -> one > other);
     }

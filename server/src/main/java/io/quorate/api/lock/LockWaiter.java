@@ -201,7 +201,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         enqueuedCall.onError(why);
     }
 
-    /** {@code isFirst} tells whether the entry heads the queue; if not, the wait has timed out. */
+    /** {@code isFirst} is true if the caller heads the lock's queue, false if it timed out. */
     private void respond(ResponseHeader seen, boolean isFirst) {
         var response = LockResponse.newBuilder().setHeader(seen).setHeld(isFirst);
         response.getFenceBuilder()

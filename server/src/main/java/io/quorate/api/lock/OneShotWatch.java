@@ -17,7 +17,7 @@ import io.quorate.replica.watch.WatchSink;
 
 import java.util.Optional;
 
-/** Uses a watch to wait for one change of some keys, then ends it. Runs on the event loop. */
+/** A watch that ends after the first change of its keys. Runs on the event loop. */
 final class OneShotWatch implements ReadCallback, WatchSink {
 
     /**
@@ -34,7 +34,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         /** A matching change was made. */
         void changed();
 
-        /** Called when changes arrived, but none matched. The idle timer restarts. */
+        /** Called when only changes that do not match the watch arrive. The idle timer restarts. */
         default void othersChanged(long through) {}
 
         /** A compaction has removed revisions that the watch has not seen yet. */

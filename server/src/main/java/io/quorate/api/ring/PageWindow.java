@@ -5,15 +5,15 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Limits the bytes of pages that one ring's range reads have requested at a time. Further reads
- * wait instead of being refused. A page's size is not known in advance, so it is estimated from the
- * previous page. Used on the event loop.
+ * Limits the total bytes of the pages being fetched for one quorum keyspace's range reads. Further
+ * reads wait instead of being refused. A page's size is not known in advance, so it is estimated
+ * from the previous page. Used on the event loop.
  */
 final class PageWindow {
 
     /**
-     * The limit on page bytes in flight. Even when three replicas each send this much, it fits the
-     * memory budget for requests.
+     * The most bytes of range read pages that may be requested at a time. Three replicas may each
+     * send this much, and the total still fits the memory budget for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 
@@ -43,7 +43,7 @@ final class PageWindow {
         latestPageBytes = pageBytes;
     }
 
-    /** Starts waiting reads while there is room. A read that ends at once cannot re-enter this. */
+    /** Starts queued reads while their pages fit the byte limit. A nested call does nothing. */
     private void admit() {
         if (isAdmitting) return;
         isAdmitting = true;

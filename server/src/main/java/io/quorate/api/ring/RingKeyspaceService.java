@@ -41,9 +41,9 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
     }
 
     /**
-     * The protobuf description of a quorum keyspace, with the limits and replicas that group 1 has
-     * just applied. They are passed in because this node's replica of the keyspace learns of them
-     * only a moment later.
+     * The protobuf description of a quorum keyspace. The caller passes the limits and the replica
+     * set that group 1, the metadata group, has just applied. This node's replica of the keyspace
+     * learns those values only a moment later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {

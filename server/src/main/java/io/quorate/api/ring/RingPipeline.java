@@ -76,7 +76,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
-    /** Fails the stream with this error, unless its batch has started or it was already refused. */
+    /** Fails the stream with this error, unless the stream has begun its batch or has failed. */
     private void refuse(StatusRuntimeException why) {
         if (!isBegun) call.onError(why);
         isBegun = true;

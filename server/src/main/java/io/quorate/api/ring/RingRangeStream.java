@@ -115,7 +115,7 @@ final class RingRangeStream {
         call.onNext(page.build());
         from = found.next().get();
         options = options.forNextPage(found.session());
-        // Read the next page in a later task, so that the pages do not block the event loop.
+        // Read the next page in a later task, so that a long range does not block the event loop.
         responseMemory.whenAvailable(this::readNext);
     }
 

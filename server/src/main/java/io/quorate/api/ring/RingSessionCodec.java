@@ -11,14 +11,15 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Translates between the session state of a ring and the part of a session token that holds it. */
+/** Converts a session's state in one quorum keyspace to and from its part of the session token. */
 final class RingSessionCodec {
 
     private RingSessionCodec() {}
 
     /**
-     * Decodes a ring session; an empty {@code requested} means all guarantees. Throws a gRPC error
-     * for an unknown guarantee or a malformed floor (the writes the session has read or made).
+     * Decodes a quorum keyspace's session. {@code floor} lists the writes that the session has read
+     * or made. An empty {@code requested} means all guarantees. Throws a gRPC error for an unknown
+     * guarantee or a malformed floor.
      */
     static RingSession session(RingFloor floor, List<SessionGuarantee> requested) {
         var guarantees =

@@ -56,8 +56,8 @@ public record AccountChanges(
     private static final long POLL_MILLIS = 10;
 
     /**
-     * Runs a change to users or roles on the leader of group 1, which stores them. For changes that
-     * this member starts itself, not a client.
+     * Runs a change to users or roles on the leader of group 1, the group that stores them. Used
+     * for changes that this member starts on its own, without a client's request.
      *
      * @param remotely sends the change to the leader, if that is another member
      * @param locally runs otherwise
@@ -82,8 +82,8 @@ public record AccountChanges(
     /**
      * Proposes a change of accounts, and responds to the call.
      *
-     * @param response the response to send; this method adds the header, and the keyspaces whose
-     *     groups do not have the change in their copy of the accounts yet
+     * @param response the response to send. This method adds the header, and a list of the
+     *     keyspaces whose groups have not copied the change yet
      */
     void submit(
             Permit permit,
@@ -102,9 +102,9 @@ public record AccountChanges(
     }
 
     /**
-     * Refuses a change while authentication is off, unless the change turns it on. A command
-     * submitted then carries no user, so the state machine would apply it unchecked, even if
-     * authentication were on by that time.
+     * Refuses a change while authentication is off, unless the change turns it on. A command that
+     * is submitted while authentication is off carries no user. So the state machine would apply
+     * the command unchecked, even if authentication had been turned on meanwhile.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;

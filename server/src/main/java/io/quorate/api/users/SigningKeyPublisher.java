@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class SigningKeyPublisher {
 
-    /** How long a sign-in waits until other members can verify its token. */
+    /** The longest that a sign-in waits for the key that verifies its token to be published. */
     private static final long PUBLISH_SECONDS_MAX = 2;
 
     /** How often this member retries publishing its token-signing public key in the log. */

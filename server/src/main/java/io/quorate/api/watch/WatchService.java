@@ -31,9 +31,9 @@ import java.util.function.IntFunction;
 public final class WatchService extends WatchGrpc.WatchImplBase {
 
     /**
-     * Lets the etcd API request a watch's progress notifications. On opening a watch, this service
-     * calls the consumer under this key with a task. Running that task makes the watch report its
-     * progress soon.
+     * Lets the etcd API request a watch's progress notifications. This context key holds a
+     * callback. When the service opens a watch, it passes a task to the callback. Running that task
+     * makes the watch report its progress soon.
      */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public final class WireEventCache {
 
-    /** Heap overhead per cached event beyond key and values: the event, wire form and map entry. */
+    /** A cached event's heap bytes besides key and values: its objects, protobuf and map entry. */
     private static final int OBJECT_BYTES = 640;
 
     private record CacheKey(ChangeId change, boolean hasPrevious) {}

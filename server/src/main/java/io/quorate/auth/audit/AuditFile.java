@@ -169,7 +169,7 @@ public final class AuditFile implements AutoCloseable {
         return wasFailing;
     }
 
-    /** Records a failed write and schedules a retry. Returns true if the previous one succeeded. */
+    /** Records a failed write and schedules a retry. Returns whether writes worked until now. */
     private synchronized boolean failed() {
         boolean wasFailing = isFailing;
         isFailing = true;

@@ -30,7 +30,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Identifies the caller for the audit log. Called on the event loop. */
     public interface Origin {
 
-        /** Called with each request, because a sign-in carries the caller's name in its request. */
+        /** Receives each request, since only the request of a sign-in names the caller. */
         void requested(Object request);
 
         /** Adds the fields that say who calls, and from where. */
@@ -57,8 +57,8 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Queue<Operation> pending = new ArrayDeque<>();
 
     /**
-     * The number of waiting operations that were left out of {@code pending} because of the memory
-     * limit. Their results come last, and they get no audit line.
+     * The number of unanswered operations that did not fit into {@code pending} because of the
+     * memory limit. They get no audit line. Their results arrive after those of {@code pending}.
      */
     private int untracked;
 

@@ -22,8 +22,8 @@ import java.util.Set;
 final class SubjectWriter {
 
     /**
-     * The allowlist of fields to log from requests that have no case of their own below. A new
-     * field, which may hold a value or a secret, is not logged until it is added here.
+     * The allowlist of fields to log, for request types that this class does not handle specially.
+     * A new field may hold a value or a secret, so it is not logged until it is added here.
      */
     private static final Set<String> NAMING =
             Set.of(
@@ -88,7 +88,7 @@ final class SubjectWriter {
         if (bytesLeft < 0) json.writeBooleanField("truncated", true);
     }
 
-    /** Finds a request's keys by the usual names of their fields, so a new method needs no case. */
+    /** Finds a request's keys by their usual field names, so a new RPC needs no code here. */
     private void byFieldNames(Message request) throws IOException {
         var context = field(request, "context", RequestContext.class);
         var key =

@@ -13,14 +13,14 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
 
     public enum Kind {
         ORDINARY,
-        /** A keep-alive. Has its own rate, so a user at its limit keeps leases and locks. */
+        /** A keep-alive. It has a separate rate limit, so throttled users keep leases and locks. */
         RENEWAL,
         WATCH
     }
 
     /**
-     * The largest request that counts as a lease renewal. A larger one can only be padded with
-     * unknown fields, so it counts as an ordinary request.
+     * The largest request that counts as a lease renewal. A real renewal is never larger, unless it
+     * is padded with unknown fields. A larger request counts as an ordinary one.
      */
     private static final int RENEWAL_BYTES_MAX = 64;
 

@@ -41,7 +41,7 @@ public final class UserLimiter {
         this.clock = clock;
     }
 
-    /** Begins to count a call of the user with this number. */
+    /** Starts counting a call against the limits of the user with this id. */
     public CallUsage open(long user, ServerCall<?, ?> call) {
         long requests = memory.requests().bytesMax();
         long responses = memory.responses().bytesMax();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** One user's current resource usage at this member. Callers synchronize on it. */
 final class UserUsage {
 
-    /** The retry delay at the limit on connections or watches: a guess at when one will close. */
+    /** The suggested retry delay for a user with too many connections or watches. It is a guess. */
     private static final long PLACE_RETRY_MILLIS = 1_000;
 
     private static final long MEMORY_RETRY_MILLIS = 20;
@@ -29,7 +29,7 @@ final class UserUsage {
     private long requestBytes;
     private long responseBytes;
 
-    /** The budgets are the bytes that all users' requests, and all their responses, may hold. */
+    /** Each budget is the node's total in bytes. This user may use a percentage of each. */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();

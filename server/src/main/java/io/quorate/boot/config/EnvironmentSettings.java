@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class EnvironmentSettings {
 
-    /** Ignored: the launcher's JVM options, and what Kubernetes injects for a service named kvd. */
+    /** Variables to ignore: the JVM options, and those Kubernetes sets for a service named kvd. */
     private static final Pattern IGNORED =
             Pattern.compile("KVD_(JAVA_OPTS|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_.*)");
 
@@ -27,8 +27,8 @@ final class EnvironmentSettings {
                             + "|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
     /**
-     * The variable that Kubernetes injects for a service's port. Such a name could also be a
-     * mistyped setting, so it is ignored only if its value is a URL.
+     * Matches the variables that Kubernetes injects for a service's port. A mistyped setting could
+     * match too, so a matching variable is ignored only if its value is a URL.
      */
     private static final Pattern KUBERNETES_SERVICE_PORT = Pattern.compile("KVD_\\w+_PORT");
 

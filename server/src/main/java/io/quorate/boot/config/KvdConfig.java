@@ -109,8 +109,8 @@ public record KvdConfig(
         private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
 
         /**
-         * The consensus settings for one group. Its timeouts are whole multiples of the configured
-         * ones, which group 1 uses, so that the heartbeats of all groups are sent together.
+         * The consensus settings for one group. Group 1 uses the configured timeouts. Other groups
+         * use whole multiples of them, so that the heartbeats of all groups are sent together.
          */
         public Consensus forGroup(GroupId group) {
             if (group.isFirst()) return this;

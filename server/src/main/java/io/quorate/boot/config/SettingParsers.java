@@ -230,7 +230,7 @@ final class SettingParsers {
         return name.length() <= HOST_CHARACTERS_MAX && HOST_NAME.matcher(name).matches();
     }
 
-    /** Parses the peer listen address. Port 0 is refused, as the other members must know it. */
+    /** Parses the peer listen address. Refuses port 0, as the other members must know the port. */
     static Address peerListen(String text) throws InvalidSettingException {
         Address address = address(text);
         if (address.port() != 0) return address;
@@ -363,7 +363,7 @@ final class SettingParsers {
         throw invalid(text, "is not from " + format(min) + " to " + format(max));
     }
 
-    /** Parses the reported etcd version. No suffix is allowed, because Patroni parses it. */
+    /** Parses the etcd version to report. It may have no suffix, since Patroni must parse it. */
     static String version(String text) throws InvalidSettingException {
         if (text.matches("[0-9]{1,4}\\.[0-9]{1,4}\\.[0-9]{1,4}")) return text;
         throw invalid(text, "is no version such as 3.6.7");

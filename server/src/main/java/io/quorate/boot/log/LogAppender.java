@@ -26,7 +26,7 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
                     .map(name -> Logging.PROJECT_PACKAGE + "." + name + ".")
                     .toList();
 
-    /** The queue's size: a few thousand lines, more than a startup with many groups logs. */
+    /** The queue's size: a few thousand lines. Even a startup with many groups writes fewer. */
     static final int QUEUE_BYTES_MAX = 512 << 10;
 
     private final LogLayout layout = new LogLayout();
@@ -60,9 +60,10 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /**
-     * The rate limiter's key for a log event; empty if the event is not limited. Outsiders can
-     * trigger library messages, and warnings in packages that handle their input, so both are
-     * limited. Library texts vary freely, so their key is just the logger's name.
+     * The rate limiter's key for a log event; empty if the event is not limited. Two kinds of
+     * events are limited, because outsiders can trigger them: messages from libraries, and warnings
+     * from packages that handle outside input. Libraries' texts vary freely, so the key for a
+     * library message is just the logger's name.
      */
     private static Optional<String> limitedKind(ILoggingEvent event) {
         String logger = event.getLoggerName();

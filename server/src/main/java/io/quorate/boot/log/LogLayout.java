@@ -18,7 +18,7 @@ public final class LogLayout extends LayoutBase<ILoggingEvent> {
     /** How many frames of a stack trace are logged, from the top. */
     private static final int FRAMES_MAX = 32;
 
-    /** The longest logged message, since it may quote an unauthenticated caller's input. */
+    /** The longest logged message. Limited, as a message may quote an unauthenticated caller. */
     private static final int MESSAGE_CHARS_MAX = 8 << 10;
 
     /** How many exceptions of a chain of causes are logged. */

@@ -121,8 +121,8 @@ public final class RootPasswordReset implements AutoCloseable {
     }
 
     /**
-     * Records on disk that a reset of root's password to this one has begun. If a record for the
-     * same password already exists, returns that one instead.
+     * Records on disk that a reset of root's password has begun. If a reset to the same password is
+     * already recorded, returns the existing record instead.
      */
     private RootResetFile begin(long generation) throws IOException {
         Optional<RootResetFile> earlier =

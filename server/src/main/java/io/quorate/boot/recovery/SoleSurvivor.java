@@ -187,7 +187,7 @@ public final class SoleSurvivor {
 
     /**
      * Whether a standby site was promoted to primary without this node. If so, this node's recovery
-     * must neither fence off that site's members nor supersede them with a higher epoch.
+     * must not lock out the promoted members, nor choose a higher epoch than theirs.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  */
 final class ChecksummedFile {
 
-    /** The largest such file that is read, in bytes: more than the largest {@link RosterFile}. */
+    /** The size limit for reading a checksummed file, in bytes. Any {@link RosterFile} fits. */
     static final int BYTES_MAX = 4 << 20;
 
     private static final String CHECKSUM_PREFIX = "crc32c: ";

@@ -168,8 +168,9 @@ public record DataDirectory(
     }
 
     /**
-     * Makes the directory accessible to its owner alone, and returns a warning if it was open to
-     * others. If that fails, kvd refuses a directory that every user can write to.
+     * Makes the directory accessible to its owner alone. Returns a warning if it was open to
+     * others. Throws if the permissions cannot be changed and every user can write to the
+     * directory.
      */
     private static Optional<String> restrictToOwner(Path path) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);

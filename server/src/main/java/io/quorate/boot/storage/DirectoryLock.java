@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Locks a data directory against other nodes, with two locks. A lock on a file excludes other
- * processes. But a process loses it when it closes any descriptor of that file, so a second node in
- * this JVM must not even open the file. A lock on the directory itself stops that node first,
- * because the JVM refuses overlapping locks, whichever class loader asks.
+ * Locks a data directory against other nodes, with two locks. A file lock excludes other processes.
+ * But a process loses a file lock when it closes any descriptor of the file. So a second node in
+ * this JVM must not even open that file. A lock on the directory itself stops such a node before it
+ * does. This works because the JVM refuses overlapping locks, even across class loaders.
  */
 record DirectoryLock(FileChannel directory, FileChannel file) implements Closeable {
 

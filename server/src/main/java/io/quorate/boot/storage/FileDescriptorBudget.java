@@ -24,7 +24,7 @@ public record FileDescriptorBudget(long limit) {
     /** The fewest descriptors that any consumer gets. With fewer, it could not work. */
     private static final int SHARE_MIN = 16;
 
-    /** New keyspaces are refused once the stores would need over half of the descriptors. */
+    /** New keyspaces are refused if the stores would need over half of all file descriptors. */
     private static final int NEW_STORES_DIVISOR = 2;
 
     private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -56,22 +56,22 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The limit for creating groups: how many stores this node can spare file descriptors for. */
+    /** The most stores (one per group) that file descriptors allow when a group is created. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
     }
 
     /**
-     * The most stores (one per group) that this node opens. It is higher than {@link
-     * #storesCreatedMax}, the limit for creating groups, because more groups than that may already
-     * exist.
+     * The most stores (one per group) that this node opens. This is higher than the limit for
+     * creating groups, {@link #storesCreatedMax}, because the existing groups may already exceed
+     * that limit.
      */
     public int storesOpenedMax() {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);
     }
 
-    /** The most descriptors that stores may take, which leaves only a few for clients. */
+    /** The most file descriptors that stores may use. At this limit, few remain for clients. */
     private long storeFilesMax() {
         return limit - RESERVED - httpConnections() - 4 * SHARE_MIN;
     }

@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Raises the format in the file {@code identity} with the cluster version, so that an older release
- * refuses the directory with a message. Called on the event loop; a background thread writes.
+ * Raises the format number in the file {@code identity} when the cluster version rises. An older
+ * release then refuses the data directory with an error message. Called on the event loop; a
+ * background thread writes the file.
  */
 public final class FormatRaiser implements AutoCloseable {
 

@@ -72,7 +72,7 @@ public record GroupStorage<S>(
             return open(GroupId.FIRST, path, StateKind.KEY_VALUE, loader);
         }
 
-        /** Opens another consensus group, and creates its initial state if it has none. */
+        /** Opens a consensus group besides group 1. Creates the initial state if it is missing. */
         public GroupStorage<KeyValueMachine> group(
                 KeyspaceLocation location, Route.InGroup route, long epoch)
                 throws IOException, JournalCorruptException {

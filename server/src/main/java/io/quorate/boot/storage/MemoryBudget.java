@@ -24,7 +24,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     /** The usable part of the default 384 MiB heap. Smaller heaps scale the fixed budgets down. */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
-    /** The heap that a node needs before any group: 12 MiB measured, not counting the cache. */
+    /** The heap reserved for a node without groups or cache. Its measured use is 12 MiB. */
     private static final long RUNTIME_BYTES = 16 * MIB;
 
     /** The heap budget for each group or ring. An idle group uses 120 KiB, a ring 40 KiB. */
@@ -47,7 +47,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
     }
 
-    /** An embedded node's budget: the JVM's memory limits, capped at those of kvd's launcher. */
+    /** An embedded node's budget: the JVM's memory limits, capped at those that kvd starts with. */
     public static MemoryBudget ofEmbeddedNode() {
         MemoryBudget all = ofProcess();
         return new MemoryBudget(
@@ -65,8 +65,8 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     }
 
     /**
-     * The node's memory budget for unapplied log entries. With the default heap it exceeds one
-     * group's limit, so a group whose store has stalled cannot take it all.
+     * The node's memory budget for unapplied log entries. With the default heap, the budget exceeds
+     * the limit for one group. So a group with a stalled store cannot use up the whole budget.
      */
     long unappliedBytes() {
         return scaled(72 * MIB);

@@ -60,8 +60,8 @@ public record NodeStorage(
     }
 
     /**
-     * Opens the data directory, the journal and the store, whose timings go to {@code listener}.
-     * After a failure nothing is open, and nothing of another node was changed.
+     * Opens the data directory, the journal and the store. The store's timings go to {@code
+     * listener}. On failure, nothing stays open, and another node's data is never changed.
      */
     public static NodeStorage open(KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws StartupException {
@@ -133,9 +133,9 @@ public record NodeStorage(
     }
 
     /**
-     * Which journal must exist at startup: the one whose id the data directory records. Without a
-     * recorded id any journal will do, or even none if the node has never met a peer or hosted a
-     * second group.
+     * Which journal must exist at startup. If the data directory records a journal id, the journal
+     * must have that id. Otherwise any journal will do. The journal may then even be missing, if
+     * the node has never met a peer and never hosted a second group.
      */
     private static ExpectedJournal expectedJournal(
             Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {
@@ -145,8 +145,9 @@ public record NodeStorage(
     }
 
     /**
-     * Returns the file that ties the data directory to its journal, and writes it if missing. It
-     * then marks the directory as new if the node has never met a peer, and so has never voted.
+     * Returns the file that ties the data directory to its journal. Writes the file if it is
+     * missing. A newly written file marks the directory as new if the node has never met a peer,
+     * and so has never voted.
      */
     private static JournalBinding bindJournal(
             Optional<JournalBinding> known, DataDirectory directory, Journal journal)

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The file that records the last reset of root's password that this node has started. It is written
+ * The file that records this node's most recent attempt to reset root's password. It is written
  * before the reset is proposed, so a crash cannot make the node forget a completed reset.
  *
  * @param passwordHash a salted, slow hash, as for users' passwords
- * @param generation the counter of root's credential revocations before the reset; -1 if
- *     authentication was off. The reset increments it, so a higher value means that it is done
+ * @param generation how often root's credentials had been revoked before the reset; -1 if
+ *     authentication was off. The reset is done once root's current count is higher than this
  */
 public record RootResetFile(String passwordHash, long generation) {
 

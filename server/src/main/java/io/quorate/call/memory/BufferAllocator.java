@@ -10,10 +10,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Allocates the buffers of a node's connections. HTTP/2 headers use the heap, which is cheaper than
- * Netty's pool, because they are dropped as soon as they are written. A limited number of small
+ * Allocates the buffers of a node's connections. HTTP/2 headers are dropped as soon as they are
+ * written, so they use the heap, which is cheaper than Netty's pool. A limited number of small
  * messages use the heap too. All other messages use the pool, so that the {@link ResponseBudget}
- * counts them while they wait for their client. Safe to share between threads.
+ * counts them until they are sent to the client. Safe to share between threads.
  */
 final class BufferAllocator extends PooledByteBufAllocator {
 
@@ -24,8 +24,8 @@ final class BufferAllocator extends PooledByteBufAllocator {
     private static final int FRAME_HEADER_BYTES_MAX = 32;
 
     /**
-     * The initial buffer size for a call's HTTP/2 headers, for which Netty requests no size. After
-     * HPACK compression, most headers take one byte.
+     * The initial buffer size for a call's HTTP/2 headers. Netty asks for that buffer without
+     * giving a size. After HPACK compression, most headers take one byte.
      */
     private static final int CALL_HEADERS_BYTES = 64;
 

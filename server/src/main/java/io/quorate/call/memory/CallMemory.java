@@ -41,10 +41,10 @@ public record CallMemory(
     /** The limit on open unauthenticated calls is the limit on all open calls divided by this. */
     private static final int UNAUTHENTICATED_CALLS_DIVISOR = 4;
 
-    /** Unauthenticated callers get the authenticated users' request budget divided by this. */
+    /** The request memory budget of unauthenticated callers is the normal one divided by this. */
     private static final int UNAUTHENTICATED_BYTES_DIVISOR = 8;
 
-    /** The heap per open call, from which the limit on open calls is derived. */
+    /** The heap size divided by this number is the limit on open calls. */
     private static final int BYTES_PER_CALL = 8 << 10;
 
     /**

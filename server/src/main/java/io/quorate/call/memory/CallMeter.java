@@ -75,7 +75,7 @@ public final class CallMeter extends ServerStreamTracer {
         };
     }
 
-    /** The meter of the call that is being handled. Outside of calls, a meter without limits. */
+    /** The current call's memory meter. Outside of a call, returns a meter without limits. */
     public static CallMeter ofCall() {
         return OF_CALL.get();
     }
@@ -125,8 +125,8 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * Charges the extra memory that a request will take once parsed. If there is none, refuses the
-     * call and returns false. Call on the event loop.
+     * Reserves the extra memory that a request will take once parsed. If the memory budget has no
+     * room, refuses the call and returns false. Call on the event loop.
      */
     boolean admitParsed(long bytes) {
         parsedBytes = Math.toIntExact(bytes);
@@ -150,14 +150,14 @@ public final class CallMeter extends ServerStreamTracer {
         return parsedBytes;
     }
 
-    /** The total memory that the request just parsed takes until it is answered. */
+    /** The memory that the most recently parsed request occupies until it is answered. */
     public long memoryBytes(Object request) {
         long wire = request instanceof MessageLite message ? message.getSerializedSize() : 0;
         long operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 0;
         return wire + parsedBytes + operations * OPERATION_BYTES;
     }
 
-    /** Whether a request was dropped unparsed. If so, the call must not handle it or later ones. */
+    /** Whether a request was dropped unparsed. The call must then skip it and all later ones. */
     boolean hasDropped() {
         return hasDropped;
     }
@@ -206,7 +206,7 @@ public final class CallMeter extends ServerStreamTracer {
         userResponseBytes.accept(response.getSerializedSize());
     }
 
-    /** Releases the requests' memory budget, once they are answered or counted elsewhere. */
+    /** Releases the memory charged for requests, once they are answered or charged elsewhere. */
     void release() {
         budget().release(held.getAndSet(0));
     }
@@ -223,7 +223,7 @@ public final class CallMeter extends ServerStreamTracer {
         if (hasCapacity || isOverloaded || all <= RequestBudget.SMALL_BYTES_MAX) return;
         isOverloaded = true;
         memory.requests().countRefusal();
-        // Read the handler only when the task runs, since a service may replace it meanwhile.
+        // Read onOverload only when the task runs: a service may replace that handler meanwhile.
         loop.execute(() -> onOverload.run());
     }
 

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps unread requests from using up the off-heap memory. HTTP/2 lets a client send a whole
- * flow-control window on each stream before the service asks for it, and nothing else limits the
- * sum of these windows. Under overload, this class ends the streams that have such data buffered.
+ * Keeps unread requests from using up the off-heap memory. On each stream, HTTP/2 lets a client
+ * send a whole flow-control window of data before the service reads any. Nothing else limits the
+ * sum of these windows. Under overload, this class ends the streams that have unread data buffered.
  * Runs on the event loop.
  */
 @Sharable
@@ -24,7 +24,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
      */
     private static final long CHECK_NANOS = 20_000_000;
 
-    /** Up to this total of unrequested bytes, streams are not the cause of memory pressure. */
+    /** No stream is ended while all streams together buffer at most this many unread bytes. */
     private static final long HARMLESS_BYTES = 16 << 20;
 
     private final List<ConnectionTracker> ports;
@@ -73,9 +73,9 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Resets streams if the buffers are still far over budget. After a reset, a client cannot know
-     * which of its operations took effect. So this resets as few streams as possible, starting with
-     * those whose clients do not read their responses.
+     * Resets streams if the inbound buffers are still far over budget. A reset leaves the client
+     * unsure which of its operations took effect, so as few streams as possible are reset. Streams
+     * whose clients do not read their responses are reset first.
      */
     private void resetIfOverrun(List<OpenStream> ahead) {
         if (!budget.isOverrun()) return;

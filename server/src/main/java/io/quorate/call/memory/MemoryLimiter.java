@@ -108,8 +108,8 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
 
         /**
-         * Whether a stream's next request may be handled. Also stops counting the request's memory
-         * here, because the service that handles the stream counts it from now on.
+         * Whether a stream's next request may be handled. Also releases the request's memory from
+         * this limiter's budget, because the stream's service accounts for that memory from now on.
          */
         boolean takeNext() {
             meter.release();
@@ -138,13 +138,15 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
 
         /**
-         * Closes the call, unless gRPC already has, as for a message that is too long. Closing
-         * twice would break the connection, with all calls of that client.
+         * Closes the call, unless gRPC has already closed it, for example because a message was too
+         * long. Closing a call twice would break the connection, and so fail all calls of that
+         * client.
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            // Release the memory here only for a call with a single request. For a stream, gRPC
-            // holds a partly received request until all responses and the final status are sent.
+            // Release the memory now only if the call has a single request. A stream's memory is
+            // still in use: gRPC holds a partly received request until it has sent all responses
+            // and the final status.
             if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;
@@ -213,7 +215,7 @@ public final class MemoryLimiter implements ServerInterceptor {
             if (!call.isAborted) super.onHalfClose();
         }
 
-        /** Reports an aborted stream as canceled, so that its service releases it. */
+        /** Reports an aborted stream as canceled, so that the service frees the stream's state. */
         @Override
         public void onComplete() {
             if (call.isAborted) super.onCancel();

@@ -45,7 +45,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
         return !stream.state().localSideOpen();
     }
 
-    /** Whether responses wait until the client accepts them. */
+    /** Whether HTTP/2 flow control is holding back responses until the client reads more. */
     boolean hasPendingResponses() {
         return http.connection().remote().flowController().hasFlowControlled(stream);
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RequestBudget {
 
     /**
-     * A request up to this size is accepted even if the budget is used up, unless it is much larger
-     * once parsed. The limit on open calls bounds the memory of such requests.
+     * A request up to this size is accepted even if the budget is used up, unless parsing makes it
+     * much larger. The limit on open calls bounds the total memory of these small requests.
      */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
@@ -30,8 +30,8 @@ public final class RequestBudget {
     }
 
     /**
-     * Charges a parsed request's memory, all or nothing. The total may reach 1.5 times the budget,
-     * so that the largest valid batch fits when nothing else is charged.
+     * Charges a parsed request's memory, all or nothing. The total may exceed the budget by half.
+     * This margin lets the largest valid batch fit when nothing else is charged.
      */
     boolean tryAcquireWhole(long bytes) {
         long before = held.getAndAdd(bytes);

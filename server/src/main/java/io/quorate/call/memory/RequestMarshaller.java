@@ -25,8 +25,8 @@ import java.util.List;
 public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
 
     /**
-     * If a call has a single request of at most this size, it is parsed without first estimating
-     * its memory. The limit on open calls already allows for that much per call.
+     * A call's only request is parsed without estimating its memory if it has at most this many
+     * bytes. The limit on open calls already reserves enough memory for so small a request.
      */
     private static final int UNSCANNED_BYTES_MAX = 64;
 
@@ -43,7 +43,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     private final Message prototype;
     private final int unknownFieldsMax;
 
-    /** Whether the call has one request. Only then may a tiny one bypass the memory budget. */
+    /** Whether the call has one request. Only then may a tiny request bypass the memory budget. */
     private final boolean isSingle;
 
     private RequestMarshaller(MethodDescriptor<Q, ?> method) {
@@ -110,7 +110,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
         return Status.INTERNAL.withDescription("the request is no valid " + type);
     }
 
-    /** Refuses the call without throwing, or gRPC would answer UNKNOWN and log a stack trace. */
+    /** Refuses the call. Must not throw: gRPC would then answer UNKNOWN and log a stack trace. */
     private Q refuse(Status why) {
         CallMeter.ofCall().refuseMalformed(why);
         return plain.getMessagePrototype();

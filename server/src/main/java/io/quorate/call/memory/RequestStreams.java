@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks open client streams, so that their buffered requests can be dropped. gRPC holds requests
- * that the service has not asked for, and only reading them frees them. Runs on the event loop.
+ * Tracks open client streams, so that their buffered requests can be dropped. gRPC buffers each
+ * request until the service asks for it. The only way to free that memory is to read the request.
+ * Runs on the event loop.
  */
 public final class RequestStreams implements ServerInterceptor {
 
@@ -56,8 +57,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * For a stream that was refused for overload, the bytes that it holds of its next request; else
-     * 0. gRPC keeps a partial request in memory until the rest arrives.
+     * The bytes of a partly received request on a stream that was refused for overload; 0 for any
+     * other stream. gRPC keeps a partial request in memory until the rest arrives.
      */
     long refusedBytes(OpenStream stream) {
         StreamListener<?> requests = open.get(stream);

@@ -81,7 +81,7 @@ public final class ResponseBudget {
         return inBuffers.getAsLong() > PRESSURE_FACTOR * bytesMax;
     }
 
-    /** Whether the buffers hold so much that off-heap memory may run out. */
+    /** Whether the connections' buffers hold so many bytes that off-heap memory may run out. */
     boolean isOverrun() {
         return inBuffers.getAsLong() > OVERRUN_FACTOR * bytesMax;
     }
@@ -94,7 +94,7 @@ public final class ResponseBudget {
         return remaining() > 0;
     }
 
-    /** Whether a response that cannot wait may be sent: it is small, or the budget has room. */
+    /** Whether a response may be sent at once: true if it is small, or the budget has room. */
     public boolean hasCapacityFor(MessageLite response) {
         return response.getSerializedSize() <= SMALL_BYTES_MAX || hasCapacity();
     }

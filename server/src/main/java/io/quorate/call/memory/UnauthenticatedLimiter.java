@@ -9,9 +9,9 @@ import io.grpc.ServerInterceptor;
 import java.util.function.BiPredicate;
 
 /**
- * Puts unauthenticated calls under separate limits, so that they cannot crowd out signed-in users.
- * This matters for calls whose request is read before they are authorized. It must run before
- * {@link MemoryLimiter}.
+ * Puts unauthenticated calls under separate memory limits, so that they cannot crowd out signed-in
+ * users. This matters because the server reads some requests before it authorizes them. This
+ * interceptor must run before {@link MemoryLimiter}.
  */
 public final class UnauthenticatedLimiter implements ServerInterceptor {
 

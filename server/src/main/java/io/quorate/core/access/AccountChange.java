@@ -14,7 +14,7 @@ public sealed interface AccountChange {
      */
     record Enable(String rootPasswordHash) implements AccountChange {}
 
-    /** Enables authentication, but anonymous callers get the root role to finish the user setup. */
+    /** Enables authentication. Anonymous callers get the root role, so they can set up users. */
     record EnableOpenly() implements AccountChange {}
 
     /** Disables authentication, but keeps the users and roles. */
@@ -49,7 +49,7 @@ public sealed interface AccountChange {
     /** Stores the public key that verifies a member's tokens. Creates no new revision. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /** Whether this change turns authentication on. While it is off, other changes are refused. */
+    /** Whether this change enables authentication. Until then, all other changes are refused. */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

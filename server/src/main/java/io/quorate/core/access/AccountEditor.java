@@ -149,8 +149,8 @@ public final class AccountEditor {
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        // While an etcd client sets up users, the user anonymous has the root role. Remove that
-        // role, in case such a setup was never finished.
+        // Remove the root role from the anonymous user. That user has the role while an etcd client
+        // sets up users, and such a setup may never have been finished.
         anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
         users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));

@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /**
  * The user on whose behalf leases and exactly-once client registrations are created and looked up.
- * Lease and client ids can be guessed, so one user's are hidden from other users. Those owned by
- * user 0 (anonymous, or no user) are visible to everybody.
+ * Their ids can be guessed, so a user's leases and registrations are hidden from other users. Those
+ * owned by user 0 (anonymous, or no user) are visible to everybody.
  */
 public record Owner(long user, boolean isRoot) {
 

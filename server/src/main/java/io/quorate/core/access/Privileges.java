@@ -23,7 +23,7 @@ public final class Privileges {
     private final int grants;
     private final boolean needsLockRight;
 
-    /** Cached indexes of the grants, newest first. Copy-on-write, so any thread may read it. */
+    /** Cached grant indexes, newest first. The list is copy-on-write, so any thread may read it. */
     private List<GrantedKeys> indexes = List.of();
 
     private Optional<Privileges> byOldRule = Optional.empty();
@@ -130,7 +130,7 @@ public final class Privileges {
                 : covers(Right.LOCK, keyspace, key);
     }
 
-    /** Whether this user is the named one or has root rights, as a password change requires. */
+    /** Whether this user is the named one or has root rights. Only then may it set the password. */
     public boolean isRootOr(String name) {
         return has(Right.ROOT) || (name.equals(user.name()) && !user.caller().isAnonymous());
     }

@@ -11,10 +11,10 @@ package io.quorate.core.causal;
  */
 public record Dot(long number) implements Comparable<Dot> {
 
-    /** The most replicas that a ring can have over its lifetime. Each takes a new slot (seat). */
+    /** The most replicas over a ring's lifetime. Each new replica gets a fresh number, its seat. */
     public static final int SEATS_MAX = 255;
 
-    /** The limit on a replica's incarnation: a number in its write ids, raised at each restart. */
+    /** The limit on incarnation numbers. A replica raises its incarnation at each restart. */
     public static final long INCARNATIONS = 1L << 31;
 
     static final long PER_INCARNATION = 1L << 24;

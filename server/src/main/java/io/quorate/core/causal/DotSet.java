@@ -26,7 +26,7 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this range ends at the last possible write id of its replica's incarnation. */
+        /** Whether this range ends at the last write id that one run of a replica can issue. */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
@@ -56,7 +56,7 @@ public final class DotSet {
     }
 
     /**
-     * The union of runs, which may be empty, overlap and come in any order.
+     * The union of the given runs. The list may be empty, and its runs may overlap or be unsorted.
      *
      * @throws IllegalArgumentException if a run ends before it starts, or is outside the range of
      *     dots
@@ -86,7 +86,7 @@ public final class DotSet {
         return before(seat, Dot.INCARNATIONS);
     }
 
-    /** All possible write ids of a replica's incarnations (process lifetimes) before this one. */
+    /** All write ids that a replica could have issued before this incarnation (process run). */
     public static DotSet before(int seat, long incarnation) {
         long from = seat * Dot.PER_SEAT;
         return of(List.of(new Run(from, from + incarnation * Dot.PER_INCARNATION)));

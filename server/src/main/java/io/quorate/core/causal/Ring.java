@@ -36,8 +36,8 @@ public record Ring(
     public static final int SECRET_BYTES = 16;
 
     /**
-     * What a restore from backup adds to the ring's version. It is more than membership changes can
-     * add, so the restored ring is newer than any version that a member may still know.
+     * How much a restore from backup adds to the ring's version. Membership changes can never add
+     * this much. So the restored ring is newer than any version that a member may still know.
      */
     private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
@@ -66,8 +66,8 @@ public record Ring(
     public record Seat(NodeId node, Stage stage) {}
 
     /**
-     * The goal of an alteration (a change of the ring's quorums or replicas). If one of these
-     * replicas is removed from the cluster, another member replaces it.
+     * The settings and replicas that the ring will have after a change of its quorums or replicas.
+     * If one of these replicas is removed from the cluster, another member replaces it.
      */
     public record Target(RingSettings settings, List<NodeId> replicas) {
 
@@ -85,7 +85,7 @@ public record Ring(
         }
     }
 
-    /** Creates a ring whose N, R, W and placement no operator has changed yet. */
+    /** Creates a ring with its original N, R, W and placement, before any change by an operator. */
     public Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
@@ -179,10 +179,11 @@ public record Ring(
     }
 
     /**
-     * The ring after a restore from backup. All old replica slots are marked GONE, and the members
-     * will take new ones. An unfinished change of N, R or W takes effect at once, unless it would
-     * raise N. The signing secret changes, so that causal contexts issued after the backup are
-     * rejected: they could name write ids that the new replicas will use.
+     * The ring (replica set) after a restore from backup. All old replica slots are marked GONE,
+     * and the members will take new slots. An unfinished change of N, R or W takes effect at once,
+     * unless it would raise N. The secret that signs causal contexts changes, so old contexts are
+     * rejected. A context issued after the backup could name write ids that the new replicas will
+     * use.
      */
     public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();

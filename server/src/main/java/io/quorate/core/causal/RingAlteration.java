@@ -46,7 +46,7 @@ public final class RingAlteration {
         return next(ring, first, seats, Optional.of(target));
     }
 
-    /** Whether the new R and W can take effect in one step, possible even with a replica down. */
+    /** Whether the new R and W can take effect in one step. That works even with a replica down. */
     private static boolean needsNoSteps(Ring ring, RingSettings now, RingSettings goal) {
         boolean meetsBothWays =
                 ring.target().isEmpty()
@@ -55,7 +55,7 @@ public final class RingAlteration {
         return goal.copies() == now.copies() && (meetsBothWays || !goal.readsMeetWritesOf(goal));
     }
 
-    /** The ring after the next step; the same ring if it must wait. */
+    /** The ring one step closer to its target settings; unchanged if that step must wait. */
     static Ring advance(Ring ring, Collection<NodeId> members, Zones zones) {
         boolean isSettled =
                 !ring.isChangedBy(new RingChange.Follow(), members)
@@ -106,8 +106,8 @@ public final class RingAlteration {
     }
 
     /**
-     * The ring after the next step toward its target. The step is the first of these that is
-     * needed: raise R or W, lower them, remove surplus replicas, or finish.
+     * The ring after one more step toward its target configuration. The steps, in order, are: raise
+     * R or W, lower R or W, remove surplus replicas, finish. Unneeded steps are skipped.
      */
     private static Ring narrow(Ring ring) {
         Ring.Target target = ring.target().orElseThrow();

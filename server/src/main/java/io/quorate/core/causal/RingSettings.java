@@ -13,8 +13,8 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
     public static final int COPIES_MAX = 5;
 
     /**
-     * The most bytes of a key's concurrent values. Each replica may write an equal part of this, so
-     * that the merged row still fits a message.
+     * The limit on the total bytes of a key's concurrent values. Each replica may write only an
+     * equal share of the limit, so that the values of all replicas together still fit one message.
      */
     public static final int SIBLING_BYTES_MAX = 6 << 20;
 

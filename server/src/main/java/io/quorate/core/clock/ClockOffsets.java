@@ -33,10 +33,10 @@ public final class ClockOffsets {
 
     private static final int SAMPLES_MAX = 8;
 
-    /** The fewest clocks for detecting a wrong one: with two, nobody can tell which is wrong. */
+    /** Detecting a wrong clock takes this many clocks. Of two, nobody can tell which is wrong. */
     private static final int CLOCKS_MIN = 3;
 
-    /** A clock is assumed to drift by at most 1 part in this many, twice NTP's slew limit. */
+    /** Clock drift is assumed to be at most 1 microsecond in this many: twice NTP's slew limit. */
     static final long MICROS_PER_DRIFT = 1_000;
 
     /** The latest accepted time, about the year 11,000, so that sums cannot overflow. */

@@ -4,12 +4,12 @@ package io.quorate.core.clock;
  * One member's view of the time at one moment, in milliseconds since 1970.
  *
  * @param wallMillis the member's own clock
- * @param correctedMillis its own clock, or the median of all members' clocks if its own is surely
- *     wrong; may go backward
- * @param earliestMillis a lower bound: a time that most clocks (both, if there are two) have surely
- *     reached; 0 if unknown
- * @param latestMillis an upper bound: {@code correctedMillis}, or the highest estimate of the
- *     median if that is much later
+ * @param correctedMillis the member's clock or, if that is certainly wrong, the median of all
+ *     members' clocks; may go backward
+ * @param earliestMillis a lower bound: a time that a majority of the clocks have certainly reached;
+ *     0 if unknown
+ * @param latestMillis an upper bound: normally {@code correctedMillis}. If the highest estimate of
+ *     the median is much later, that estimate is used
  */
 public record ClockReading(
         long wallMillis, long correctedMillis, long earliestMillis, long latestMillis) {

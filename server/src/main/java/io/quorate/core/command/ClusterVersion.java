@@ -50,12 +50,13 @@ public final class ClusterVersion {
     /** The version that brought {@link Command.SkipRevisions}. */
     public static final int WITH_REVISION_SKIPS = 9;
 
-    /** The version from which members report their revisions during a standby site's promotion. */
+    /** The version since which members report their revisions when a standby site is promoted. */
     public static final int WITH_REPORTED_REVISIONS = 9;
 
     /**
-     * The version that added three behaviors of etcd: using a token extends its life, the user root
-     * can be removed while anonymous has the role root, and locks need no separate lock permission.
+     * The version that added three behaviors of etcd. Using a token extends the token's life. The
+     * user "root" can be removed while the user "anonymous" has the root role. Locks need no
+     * separate lock permission.
      */
     public static final int WITH_ETCD_USERS = 9;
 
@@ -64,8 +65,8 @@ public final class ClusterVersion {
 
     /**
      * The versions of the rules for applying a command. All replicas must apply a command by the
-     * same rules. Version 2 is used for commands on which the leader has set a flag. Version 9 is
-     * used for all entries after the one that raises the cluster version to 9.
+     * same rules. The leader selects the rules of version 2 for a command by setting a flag in it.
+     * The rules of version 9 apply to every entry after the cluster version is raised to 9.
      */
     public enum ApplyRules {
         OF_VERSION_1,
@@ -77,9 +78,9 @@ public final class ClusterVersion {
          */
         OF_VERSION_2,
         /**
-         * The rules since cluster version 9. When the limit on leases or registered clients is
-         * reached, a user who owns few of them can still add more. A transaction may overwrite or
-         * delete more bytes than the limit on its response.
+         * The rules since cluster version 9. A user who owns few leases or registered clients can
+         * add more, even when the overall limit is reached. Also, the size limit on a transaction's
+         * response no longer limits the bytes that the transaction overwrites or deletes.
          */
         OF_VERSION_9
     }

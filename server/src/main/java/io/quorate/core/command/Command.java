@@ -89,9 +89,9 @@ public sealed interface Command {
     record MultiTxn(List<TxnPart> parts) implements Write {
 
         /**
-         * The groups that this transaction writes in, except the group of {@code part}; empty if
-         * {@code part} only reads. Used to check that a backup has the transaction's writes in all
-         * groups or in none.
+         * The groups other than that of {@code part} in which this transaction writes. Empty if
+         * {@code part} only reads. Used to check that a backup has either all of the transaction's
+         * writes or none.
          */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
@@ -131,8 +131,9 @@ public sealed interface Command {
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
     /**
-     * Makes a two-phase commit participant forget the transactions that their coordinator has
-     * finished. One that still holds locks here was aborted, and its locks are released.
+     * Makes a two-phase commit participant forget the transactions that the coordinator has
+     * finished. If such a transaction still holds locks on the participant, it must have been
+     * aborted, so the locks are released.
      */
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
@@ -190,8 +191,9 @@ public sealed interface Command {
     record Compact(long revision) implements Command {}
 
     /**
-     * Compacts history older than {@code retentionNanos} (in log time; at least 1). Also records
-     * the current revision and time, from which later such commands learn the age of revisions.
+     * Compacts history older than {@code retentionNanos}, which is at least 1 and measured by the
+     * log's replicated clock. Also records the current revision with the current time. Later
+     * CompactOlder commands use these records to tell the age of a revision.
      */
     record CompactOlder(long retentionNanos) implements Internal {}
 
@@ -232,9 +234,9 @@ public sealed interface Command {
     record Clock(long nanos) implements Internal {}
 
     /**
-     * Advances the time of the log exactly like {@link Clock}, and expires as many due leases as
-     * one entry may. Leases that clients hold end before the private leases of keys with a TTL.
-     * Exists since cluster version 2.
+     * Advances the log's clock exactly like {@link Clock}, and expires due leases, up to the limit
+     * for one log entry. Clients' leases expire first, then the internal leases that implement the
+     * TTL of single keys. Exists since cluster version 2.
      */
     record ExpireLeases(long nanos) implements Internal {}
 

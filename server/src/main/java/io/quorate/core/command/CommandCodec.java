@@ -88,15 +88,15 @@ public final class CommandCodec {
      */
     private static final int TIMED = 1;
 
-    /** A flag of a user's command: a member built it to join, update or leave a lock's queue. */
+    /** A command flag: a member built this command for a user, to join, update or leave a lock. */
     private static final int FOR_LOCK = 2;
 
     /** The flag that marks a user's command as a bulk delete. */
     private static final int IN_BULK = 4;
 
     /**
-     * A flag of a command that wraps another ({@code By} or {@code Once}): the wrapped command is a
-     * cross-group transaction.
+     * A flag of the wrapper commands {@code By} and {@code Once}. It says that the wrapped command
+     * is a cross-group transaction.
      */
     private static final int ACROSS_GROUPS = 8;
 
@@ -163,8 +163,9 @@ public final class CommandCodec {
     }
 
     /**
-     * Encodes a command together with its user. It always sets the flag for the apply rules of
-     * cluster version 2, because every cluster that has users is past that version.
+     * Encodes a command together with its user. Always sets the flag that tells replicas to apply
+     * the command by the rules of cluster version 2. Any cluster that has users is past that
+     * version.
      */
     private static void write(RowWriter to, Command.By by) {
         Bytes command = encode(by.command());

@@ -20,7 +20,7 @@ public record Compare(Keys keys, Test test) {
     private static final int ONE = 0;
     private static final int RANGE = 1;
 
-    /** The log stores positions in these lists, so the order of the enums must never change. */
+    /** Log entries store these enums by ordinal, so their constants must never be reordered. */
     private static final List<Field> FIELDS = List.of(Field.values());
 
     private static final List<Relation> RELATIONS = List.of(Relation.values());
@@ -83,7 +83,7 @@ public record Compare(Keys keys, Test test) {
         };
     }
 
-    /** Encodes one byte each for target, relation and form of keys, then keys and operand. */
+    /** Writes three bytes (target, relation, single key or range), the keys, and the operand. */
     void write(RowWriter to) {
         switch (test) {
             case Test.Value(Relation relation, Bytes operand) ->

@@ -8,6 +8,6 @@ public sealed interface Decision {
     /** All groups have voted yes. */
     record Commit() implements Decision {}
 
-    /** No group applies its part. The response, an unmet compare or a refusal, says why. */
+    /** No group applies its part. {@code response} has the cause: a failed compare or a refusal. */
     record Abort(Outcome response) implements Decision {}
 }

@@ -21,8 +21,8 @@ public record DigestReport(NodeId node, Weight weight, Result result) {
         /**
          * The member has found rows that differ from what it wrote.
          *
-         * @param expected the digest that the member's state should have, which the member kept up
-         *     to date as it applied entries. Log entries include it only since {@link
+         * @param expected the digest that the member's state should have. The member updates this
+         *     digest as it applies entries. Log entries include it only since {@link
          *     ClusterVersion} 2
          */
         record Corrupt(Optional<Computed> expected) implements Result {

@@ -18,7 +18,7 @@ public record DigestReports(long index, List<DigestReport> all) {
     private static final int CORRUPT = 1;
     private static final int COMPUTED = 2;
 
-    /** The code of a corruption report that is followed by the expected digest. */
+    /** The type tag of an encoded corruption report that includes the expected digest. */
     private static final int CORRUPT_WITH_EXPECTED = 3;
 
     private static final int LEARNER = 4;

@@ -24,8 +24,8 @@ public sealed interface DigestVerdict {
     record Corrupt(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) implements DigestVerdict {}
 
     /**
-     * The members' states differ, and no majority agrees on one, so nobody can tell which is right.
-     * The difference may date from the last check in which all members reported their digests.
+     * The members' states differ, and no majority has the same state, so nobody can tell which is
+     * right. The states may have differed ever since the last check that every member reported to.
      */
     record Diverged() implements DigestVerdict {}
 
@@ -97,8 +97,8 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Whether a majority of voters report the same digest. A voter that reports corruption counts
-     * with the digest that its state should have.
+     * Whether a majority of voters report the same digest. A voter with corrupt rows still counts,
+     * with the digest that it computed while applying entries.
      */
     private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()

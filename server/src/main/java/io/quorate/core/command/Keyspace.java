@@ -39,7 +39,7 @@ public record Keyspace(
         DELETED
     }
 
-    /** The default keyspace, for a store that has no row describing it. */
+    /** Describes the default keyspace when the store has no metadata row for that keyspace. */
     public static Keyspace ofDefault(Usage usage) {
         return new Keyspace(
                 Keyspaces.DEFAULT,

@@ -14,16 +14,19 @@ public final class Limits {
     /** The longest key, in bytes. Each key is stored in up to three rows, and in their indexes. */
     public static final int KEY_BYTES_MAX = 8_192;
 
-    /** The longest value, in bytes, as in etcd. Messages, batches and caches hold values whole. */
+    /** The longest value, in bytes, as in etcd. Messages, batches and caches never split values. */
     public static final int VALUE_BYTES_MAX = 3 << 19;
 
-    /** The byte limit for one element of a set, and also for all its elements together. */
+    /** The byte limit for one element of a set. The same limit applies to the whole set. */
     public static final int ELEMENT_BYTES_MAX = 1 << 20;
 
     /** The longest put or transaction in its encoded form, in bytes. */
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
 
-    /** In bytes: the largest change, plus a fencing token and the user and exactly-once headers. */
+    /**
+     * The size limit of a command, in bytes. It allows for the largest change, a fencing token, and
+     * the headers that hold the user and the exactly-once sequence number.
+     */
     public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
 
     /** The longest command before cluster version 5, when values were limited to 1 MiB. */
@@ -31,8 +34,8 @@ public final class Limits {
             COMMAND_BYTES_MAX - VALUE_BYTES_MAX + (1 << 20);
 
     /**
-     * The most bytes of entries to give to one {@code KeyValueMachine.apply}. A batch is in memory
-     * three times while it is written, and the loop does nothing else in that time.
+     * The most bytes of entries to give to one {@code KeyValueMachine.apply}. While a batch is
+     * written, memory holds three copies of it, and the event loop does nothing else.
      */
     public static final int APPLY_BYTES_MAX = 4 << 20;
 
@@ -54,7 +57,7 @@ public final class Limits {
     /** How many groups a transaction may have parts in. */
     public static final int TXN_GROUPS_MAX = 16;
 
-    /** How many keys in ranges one entry may read. Changing it would make replicas diverge. */
+    /** The most keys that a log entry may read by range. Changing this makes replicas diverge. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
@@ -122,8 +125,8 @@ public final class Limits {
 
     /**
      * The highest revision that {@code SkipRevisions} may jump to. A restore or failover raises the
-     * revision by more than this. So no revision is reused, even if the restored state lacks an
-     * earlier jump. Changing the limit would make replicas diverge.
+     * revision by more than this limit. So no revision is reused, even if the backup was taken
+     * before a jump. Changing the limit would make replicas diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 

@@ -8,9 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The transactions of one coordinator that a participant may still need to remember. All others up
- * to {@code through} are closed: finished by every group, or aborted. A closed transaction never
- * reopens.
+ * Tells a participant which of one coordinator's transactions it must still remember: the open
+ * ones. All other transactions up to {@code through} are closed: finished by every group, or
+ * aborted. A closed transaction never reopens.
  *
  * @param through the last transaction number that the coordinator had assigned
  * @param open the numbers up to {@code through} that were not closed
@@ -27,7 +27,7 @@ public record OpenTxns(long through, SortedSet<Long> open) {
         return number <= through && !open.contains(number);
     }
 
-    /** Merges two views, in either order. A transaction is closed if either says so. */
+    /** Merges two sets, in any order. A transaction closed in either set stays closed. */
     public OpenTxns merge(OpenTxns other) {
         var left = new TreeSet<>(open);
         left.addAll(other.open);

@@ -42,8 +42,9 @@ public sealed interface Rejection {
     record UnknownLease(long lease) implements Rejection {}
 
     /**
-     * The fence is stale: its lock is no longer held by the same key. Both numbers are create
-     * revisions of the lock's key: the fence's, and the current one (0 if there is no key).
+     * The fencing token is stale, because the lock's key was deleted or created again. {@code
+     * expected} is the key's create revision according to the token. {@code found} is the key's
+     * current create revision, or 0 if the key does not exist.
      */
     record StaleFence(long expected, long found) implements Rejection {}
 
@@ -60,7 +61,7 @@ public sealed interface Rejection {
     /** There is no such client: it was never registered, or has expired, or was unregistered. */
     record UnknownClient(long client) implements Rejection {}
 
-    /** The client's writes must apply in order, but it skipped the sequence number {@code next}. */
+    /** A write arrived out of order: the client's write number {@code next} must come first. */
     record SequenceSkipped(long next) implements Rejection {}
 
     /** The client already used this sequence for another change. */
@@ -75,14 +76,14 @@ public sealed interface Rejection {
     /** The change already took effect, but its response was too large to cache. */
     record ResponseNotCached() implements Rejection {}
 
-    /** The client has more than the {@code max} unacknowledged writes that can be cached. */
+    /** The client has too many unacknowledged writes: only {@code max} outcomes can be cached. */
     record TooManyUnacknowledged(int max) implements Rejection {}
 
     record TooManyClients(int max) implements Rejection {}
 
     /**
-     * A rejection about users or permissions. It is not cached, so a retry is checked again. The
-     * exception is a rejection that was a participant's vote in two-phase commit.
+     * A rejection about users or permissions. It is not cached, so a retry is checked again. It is
+     * cached only if a participant in two-phase commit gave it as its vote.
      */
     sealed interface OfUsers extends Rejection {}
 

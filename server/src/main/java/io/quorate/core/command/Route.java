@@ -25,9 +25,9 @@ public sealed interface Route {
         private static final int KIND = 1;
 
         /**
-         * The initial members with which a node starts this group; none if the node must wait to be
-         * added. If this group lists no founders, uses {@code ofCluster}: the cluster's initial
-         * members as the node knows them.
+         * The initial members with which a node starts this group. Empty if the node is not among
+         * them, and so must wait to be added. If this group lists no initial members, uses {@code
+         * ofCluster}, the node's view of the cluster's initial members.
          */
         public Members firstMembers(NodeId node, Members ofCluster) {
             Members first = founders.isEmpty() ? ofCluster : founders;

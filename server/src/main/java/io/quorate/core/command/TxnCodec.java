@@ -8,7 +8,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 import java.util.Optional;
 
-/** The encoding of the commands of transactions across groups, and of their parts in rows. */
+/** Encodes the commands of cross-group transactions, and each group's stored part of them. */
 public final class TxnCodec {
 
     static final int MULTI_TXN = 45;

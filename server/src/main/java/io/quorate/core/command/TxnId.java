@@ -2,7 +2,7 @@ package io.quorate.core.command;
 
 import io.quorate.core.engine.GroupId;
 
-/** Identifies a transaction across groups by its coordinator's sequence number, from 1. */
+/** A cross-group transaction's id: its coordinating group, and a number that counts from 1. */
 public record TxnId(GroupId coordinator, long number) implements Comparable<TxnId> {
 
     @Override

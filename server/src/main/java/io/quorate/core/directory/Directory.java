@@ -28,12 +28,12 @@ import java.util.function.UnaryOperator;
 public record Directory(
         long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
 
-    /** The most groups and rings: what a node can hold with default memory and file limits. */
+    /** The most groups plus quorum keyspaces: as many as fit the default memory and file limits. */
     public static final int LOCATIONS_MAX = 100;
 
     /**
-     * How many group numbers are skipped after a restore or disaster failover, because writes that
-     * were lost in it may have assigned them.
+     * How many group numbers are skipped after a restore or disaster failover. The lost writes may
+     * have created groups with those numbers.
      */
     private static final int RESTORE_JUMP = 1_000;
 
@@ -128,8 +128,10 @@ public record Directory(
     }
 
     /**
-     * The epoch (count of restores and disaster failovers) in which a group was created, and in
-     * which later members must start it. {@code epoch} is group 1's, when this directory was read.
+     * The epoch in which a group was created. Members that join later must start the group in that
+     * epoch too. The epoch is a number that rises at each restore or disaster failover.
+     *
+     * @param epoch group 1's epoch at the time when this directory was read
      */
     public long firstEpoch(Route.InGroup route, long epoch) {
         return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));
@@ -147,9 +149,9 @@ public record Directory(
     }
 
     /**
-     * A copy in which each quorum keyspace restarts empty, on new replicas, if none of these
-     * members has all its data. The directory's version stays the same, because {@link
-     * #inNextEpoch} has just raised it.
+     * A copy in which lost quorum keyspaces restart empty, on new replicas. A keyspace is lost if
+     * none of the given members has all of its data. The directory's version stays the same,
+     * because {@link #inNextEpoch} has just raised it.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);

@@ -38,7 +38,7 @@ public record GroupAvailability(
         SortedSet<NodeId> up,
         SortedSet<NodeId> caughtUp) {
 
-    /** The impact of stopping some nodes: safe if the group keeps its quorums. */
+    /** The impact of stopping these nodes. Stopping is safe if the group keeps its quorums. */
     public AvailabilityImpact ofStop(Set<NodeId> stopped) {
         if (Collections.disjoint(allVoters(), stopped))
             return AvailabilityImpact.safe("is not concerned");
@@ -51,9 +51,9 @@ public record GroupAvailability(
     }
 
     /**
-     * The impact of a membership change: safe if the group has its quorums afterward. If the group
-     * already lacks them, the change is safe unless it removes a working voter, so that a repair is
-     * not blocked.
+     * The impact of a membership change. The change is safe if the group has its quorums afterward.
+     * If the group already lacks its quorums, a repair must stay possible. So the change then
+     * counts as safe unless it removes a working voter.
      *
      * @param cluster group 1's members before the change
      */
@@ -64,7 +64,7 @@ public record GroupAvailability(
             return new AvailabilityImpact(
                     removed.isEmpty(), "cannot follow, because it " + noElection());
         }
-        // Count voters that are being added as ready: they vote only once they have caught up.
+        // New voters count as ready, because they begin to vote only after they have caught up.
         SortedSet<NodeId> ready = without(next, cluster.voters());
         ready.addAll(without(up, allVoters()));
         ready.addAll(caughtUp);

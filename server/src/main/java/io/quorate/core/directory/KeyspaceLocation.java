@@ -25,8 +25,8 @@ import java.util.TreeSet;
  * Where one keyspace lives.
  *
  * @param group the group's number in the journal, in messages and in requests; never reused
- * @param keyspace for a consensus group, the keyspace as created, since the group knows its current
- *     limits and size; for a ring, the keyspace with its current limits
+ * @param keyspace the keyspace's settings. For a ring, they include the current limits. For a
+ *     consensus group, they are as at creation: only that group knows the current limits and size
  */
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
@@ -62,7 +62,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return List.copyOf(hosts);
     }
 
-    /** The replica set that moves a ring off demoted voters; empty if not needed or possible. */
+    /** A new replica set that replaces demoted voters; empty if none is needed or possible. */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))
                 || ring.target().isPresent()

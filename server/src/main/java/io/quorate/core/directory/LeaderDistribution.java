@@ -18,8 +18,8 @@ public final class LeaderDistribution {
     private LeaderDistribution() {}
 
     /**
-     * The next move, given the voters that are up and each group's leader; empty if the leaders are
-     * spread evenly. Nodes that know the same leaders find the same move, so only one of them acts.
+     * The next leadership transfer, given the live voters and each group's leader; empty if leaders
+     * are spread evenly. Nodes with the same input pick the same transfer, so only one node acts.
      */
     public static Optional<Move> next(SortedSet<NodeId> voters, List<NodeId> leaders) {
         if (voters.isEmpty()) return Optional.empty();

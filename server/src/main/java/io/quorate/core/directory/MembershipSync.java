@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 
 /**
  * Computes the membership changes that keep a group in sync with the members of group 1. The
- * group's leader may have a stale view of group 1, so it only takes steps that the cluster never
- * reverses: it adds a node, or removes one that the cluster has removed. A node that is merely
+ * group's leader may have a stale view of group 1. So it takes only steps that the cluster never
+ * reverses: it adds a node, or removes a node that the cluster has removed. A node that is merely
  * absent from the view stays.
  *
- * <p>Voters are demoted only by a switchover (a planned move of the votes to another site). The
- * group logs each switchover's number, and ignores voters from a view older than that. A stale view
- * may bring back an old address, which is harmless: connections use group 1's addresses.
+ * <p>Only a switchover (a planned move of the votes to another site) demotes voters. The group logs
+ * the number of each switchover. If a view predates the last logged switchover, the group ignores
+ * that view's list of voters. A stale view may bring back an old address. That is harmless, because
+ * connections use group 1's addresses.
  */
 public final class MembershipSync {
 
@@ -70,8 +71,9 @@ public final class MembershipSync {
     }
 
     /**
-     * Whether a node should vote in the group. A new node still catching up in group 1 should not:
-     * if it fails and the operator cancels its addition, the group could lose its majority.
+     * Whether a node should vote in the group. A new node that is still catching up in group 1
+     * should not vote yet. If that node failed and the operator canceled its addition, the group
+     * could lose its majority.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());
@@ -83,7 +85,7 @@ public final class MembershipSync {
                 && hasMembersOf(group.members(), cluster);
     }
 
-    /** Whether a group has the same voters and learners as the cluster, committed or not. */
+    /** Whether a group's latest membership, even if uncommitted, matches the cluster's. */
     public static boolean hasMembersOf(Members members, Members cluster) {
         return !members.isChanging()
                 && members.ids().equals(cluster.ids())

@@ -46,9 +46,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
 
     /**
      * Whether a membership change is safe for the keyspace. It is safe if enough replicas for R and
-     * W will be serving once the new replicas have joined. If too few are serving now, it is enough
-     * that their number does not drop, so that repairs are possible. Removing W replicas that are
-     * down is unsafe, because it may lose acknowledged writes; with W=1 that only causes a warning.
+     * W will be serving once the new replicas have joined. If too few are serving already, a change
+     * is still safe if it does not reduce their number. This exception allows repairs. Removing W
+     * replicas that are down may lose acknowledged writes, and so is unsafe. With W=1, such a
+     * removal only causes a warning.
      *
      * @param cluster group 1's members before the change
      */
@@ -106,12 +107,13 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * The replicas whose removal may lose acknowledged writes: those that are down and being
-     * removed, if W or more copies would then be missing. A copy removed earlier counts as missing
-     * until its replacement has joined.
+     * The replicas whose removal may lose acknowledged writes. These are the leaving replicas that
+     * are down, if W or more copies would be missing without them. A copy removed earlier counts as
+     * missing until its replacement has joined.
      *
-     * <p>Empty if no remaining replica may have data, counting those that are down or out of space.
-     * The removal then waits for the leaving replicas to return, so it loses nothing.
+     * <p>Empty if all remaining replicas are known to lack the data. The removal then waits for the
+     * leaving replicas to return, so it loses nothing. A remaining replica that is down or out of
+     * space may have data.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

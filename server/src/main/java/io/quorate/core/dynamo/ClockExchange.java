@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 final class ClockExchange {
 
     /**
-     * The delay before clock reports are exchanged early, ahead of the next tick. It limits the
-     * rate of such exchanges.
+     * The delay before an extra exchange of version vectors between two regular ticks. The delay
+     * limits the rate of these extra exchanges.
      */
     private static final long EARLY_EXCHANGE_NANOS = 20_000_000;
 
@@ -42,7 +42,7 @@ final class ClockExchange {
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For how many ticks (seconds) each member has not answered this member's version vector
+     * For each peer, the ticks (seconds) for which it has not answered this node's version vector
      * reports. A pause of this process counts as one tick. While a new replica set is not on disk
      * yet, no reports are sent and no ticks are counted.
      */

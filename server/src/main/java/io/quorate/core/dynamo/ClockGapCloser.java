@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 final class ClockGapCloser {
 
     /**
-     * The seconds to wait before marking a gap of unused write ids as seen. Longer than any write
-     * can stay in flight in a request.
+     * A gap of unused write ids is marked as seen only after this many seconds. The wait is longer
+     * than any write can stay in flight in a request.
      */
     private static final int QUIET_TICKS = 6;
 
@@ -31,7 +31,7 @@ final class ClockGapCloser {
         this.ctx = ctx;
     }
 
-    /** The members that must confirm that they have no write in the version vector's gaps. */
+    /** The members that must confirm that the ids missing from the version vector are unused. */
     List<NodeId> witnesses() {
         if (gaps.isEmpty()) return List.of();
         return Stream.concat(ctx.peers().stream(), nonHolders().stream()).toList();

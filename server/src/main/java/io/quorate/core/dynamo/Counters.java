@@ -19,8 +19,8 @@ final class Counters {
     private Counters() {}
 
     /**
-     * Sums a counter's subtotals, which must be sorted by write id. Each replica keeps a running
-     * subtotal from one restart to the next, so only the latest subtotal of each such run counts.
+     * Sums a counter's subtotals, which must be sorted by write id. A replica starts a new subtotal
+     * at each restart. If several versions of one subtotal are present, only the latest counts.
      */
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
@@ -47,10 +47,11 @@ final class Counters {
     }
 
     /**
-     * The write ids of the counter subtotals that an increment merges into its own. To keep rows
-     * small, they include this replica's subtotals from before its restart and those of removed
-     * replicas, once all their writes have arrived. Only the remaining replica with the lowest slot
-     * number merges those of removed replicas, so that nothing is counted twice.
+     * The write ids whose counter subtotals an increment merges into its own subtotal, to keep the
+     * row small. They include this replica's writes from before its restart, and the writes of
+     * removed replicas. Each such set is merged only once all its writes have arrived. Only the
+     * remaining replica with the lowest slot number merges a removed replica's subtotal, so that
+     * nothing is counted twice.
      *
      * @param seen the version vector of the increment's coordinator
      */

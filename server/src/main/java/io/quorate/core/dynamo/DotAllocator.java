@@ -8,9 +8,9 @@ import java.util.Optional;
 
 /**
  * Allocates this replica's write ids (dots). Each restart begins a new series of ids, called an
- * incarnation. Its number is the wall clock's current second, raised if necessary above all
- * incarnations on disk. So the ids are unique even with a wrong clock, unless the disk has also
- * lost data.
+ * incarnation. The incarnation's number is the wall clock's current second, but always higher than
+ * any incarnation on disk. So ids can repeat only if the clock is wrong and the disk has also lost
+ * data.
  */
 final class DotAllocator {
 
@@ -45,9 +45,10 @@ final class DotAllocator {
     }
 
     /**
-     * Whether this write id cannot be issued again after a crash. Each id contains an incarnation
-     * number, which a restart derives from the wall clock and the ids on disk. The next number is
-     * sure to be higher if the clock has moved on, or if an id with the current number is on disk.
+     * Whether this write id is sure not to be issued again after a crash. Each id contains an
+     * incarnation number, which a restart derives from the wall clock and the ids on disk. The next
+     * incarnation is sure to be higher if the clock has passed this id's incarnation, or if an id
+     * of this incarnation is on disk.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()

@@ -10,10 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Merges keep all
- * concurrent values, and the winner is picked at read time. If merges picked it, and timestamps
- * contradicted causal order, two replicas could each drop the other's value. Only values older than
- * a delete are dropped at once, or they would reappear when the delete's tombstone is removed.
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). A merge keeps all
+ * concurrent values, and a read picks the winner. If merges picked the winner, two replicas could
+ * each drop the other's value when timestamps contradict causal order. A merge drops only the
+ * values that are older than a delete. Those would otherwise reappear when the delete's tombstone
+ * is removed.
  */
 final class LastWriterWins {
 
@@ -54,7 +55,7 @@ final class LastWriterWins {
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
-    /** A new write's timestamp: above the row's timestamps, ignoring any far in the future. */
+    /** A new write's timestamp. It exceeds the row's timestamps, except any far in the future. */
     long stamp(long wallMillis, Row over) {
         long wall = wallMillis * 1_000;
         long stamp = after(lastMicros, wall);

@@ -30,14 +30,14 @@ final class LocalWriter {
     private static final int SIBLINGS_MAX = 16;
 
     /**
-     * The most concurrent values (siblings) of a key, for writes that carry a causal context. With
-     * N replicas, each may write 1/N of them. The limit leaves room in the row for 128 tombstones.
+     * The most concurrent values (siblings) that a key may get from writes with a causal context.
+     * Each of the N replicas may write 1/N of this limit. The row keeps room for 128 tombstones.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
     /**
-     * Each replica may write 1/N of the bytes allowed for a key's concurrent values. This margin is
-     * added to that share, so that a value of the maximum size fits.
+     * A margin that lets each replica write a value of the maximum size. It is added to the
+     * replica's share, which is 1/N of the bytes allowed for a key's concurrent values.
      */
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
@@ -144,8 +144,9 @@ final class LocalWriter {
     }
 
     /**
-     * When a counter is deleted, reduces this replica's subtotal to the increments that the delete
-     * has not seen. Empty if that is not needed, or if those increments are not known.
+     * Handles the delete of a counter, which removes only the increments that the deleting client
+     * saw. Returns the change that reduces this replica's subtotal to the other increments. Empty
+     * if no change is needed, or if this replica does not know those increments.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -172,8 +173,9 @@ final class LocalWriter {
     }
 
     /**
-     * Builds the tombstone for a key's expired values. Under last-writer-wins, it is dated just
-     * before the newest expired write, so no older value reappears and no newer one is lost.
+     * Builds the tombstone for a key's expired values. Under last-writer-wins, the tombstone's
+     * timestamp is just below that of the newest expired write. So older values stay overwritten,
+     * and newer writes win over the tombstone.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));
@@ -218,8 +220,8 @@ final class LocalWriter {
 
     /**
      * The versions that a write replaces even if its client has not read them. Under
-     * last-writer-wins, that is all versions. Otherwise it is the key's tombstones once they reach
-     * the sibling limit, and none before.
+     * last-writer-wins, a write replaces all versions. In other modes it replaces only the key's
+     * tombstones, and only once their number has reached the sibling limit.
      */
     private DotSet implied(Row row) {
         if (LastWriterWins.appliesTo(ctx.ring())) return row.dots();
@@ -229,8 +231,9 @@ final class LocalWriter {
 
     /**
      * Whether this replica has written too many concurrent values of a key, by count or size. Each
-     * replica may use 1/N of the key's limits. Values of removed replicas also count against this
-     * replica. So does another replica's excess over 1/N, which can arise when N grows.
+     * of the N replicas has a share of 1/N of the key's limits. Values that removed replicas wrote
+     * count against this replica's share. So do the values by which another replica exceeds its own
+     * share, as can happen when N grows.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();

@@ -21,9 +21,9 @@ import java.util.TreeMap;
 record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**
-     * Merges a row that a peer sent, and acknowledges it once it is on disk. A replica that is
-     * still catching up does not count toward W, so it sends no acknowledgement. The exception is
-     * an extra replica that was added to increase N.
+     * Merges a row that a peer sent, and acknowledges the row once it is on disk. A replica that is
+     * still catching up does not count toward W, so it sends no acknowledgement. But a replica that
+     * was added to increase N counts even while it catches up.
      */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;

@@ -24,8 +24,8 @@ import java.util.SortedMap;
 /**
  * Read repair: merges the replicas' responses to one read, repairs the stale replicas, and
  * responds. A write that only one replica has could be returned by one read and missed by the next.
- * So by default a majority read waits until N-R+1 replicas have its result, because every later
- * read of R replicas then reaches one of them.
+ * To prevent that, a majority read by default waits until N-R+1 replicas store its result. Every
+ * later read of R replicas then reaches at least one of those replicas.
  */
 final class ReadRepairer {
 
@@ -43,8 +43,8 @@ final class ReadRepairer {
     private boolean isConfirmed = true;
 
     /**
-     * How many read repairs the response waits for. It starts at 1, so that the response is not
-     * sent while rows are still being merged.
+     * How many read repairs the response waits for, plus 1 while rows are still being merged. The
+     * extra 1 keeps the response from being sent too early.
      */
     private int pending = 1;
 
@@ -165,10 +165,11 @@ final class ReadRepairer {
     }
 
     /**
-     * The writes that the session's later reads must see: those that this read saw. To keep the
-     * session token small, all earlier write ids of the same replicas are added. A backup's read
-     * adds them only if the token would grow too large, because an added id could make the backup
-     * wait for a write that only a dead replica has.
+     * The ids of the writes that this read saw, which the session's later reads must also see.
+     * Normally all earlier ids of the same replicas are added, since gapless ranges keep the
+     * session token small. A read for a backup adds those ids only if the token would otherwise
+     * grow too large. An added id could make the backup wait for a write that only a dead replica
+     * has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

@@ -9,16 +9,16 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The latest counter increments that this replica coordinated. The row stores only their sum, but a
- * delete must remove only the increments that it has seen, and keep concurrent ones. This history
- * lets the replica split the sum. It is kept only in memory; without it, the whole sum survives the
- * delete.
+ * The latest counter increments that this replica coordinated. The counter's row stores only their
+ * sum. But a delete must remove only the increments that it has seen, and keep concurrent ones.
+ * This history lets the replica split the sum. The history is kept only in memory. If it is lost, a
+ * delete keeps the whole sum.
  */
 final class RecentIncrements {
 
     /**
-     * The memory for a few thousand increments. That is enough: to find the increments concurrent
-     * with a delete, only those of the last few milliseconds are needed.
+     * The memory limit, enough for a few thousand increments. To find the increments that are
+     * concurrent with a delete, the replica needs only those of the last few milliseconds.
      */
     private static final int BYTES_MAX = 256 << 10;
 
@@ -30,8 +30,9 @@ final class RecentIncrements {
         final long amount;
 
         /**
-         * Whether this increment cannot be replayed by adding its amount to the previous subtotal,
-         * for example because it started a new subtotal. Summing recent increments gives up here.
+         * Whether this replica's subtotal of the counter, after this increment, is not simply the
+         * previous subtotal plus {@code amount}. For example, the increment may have started a new
+         * subtotal. Recent increments cannot be summed across such an increment.
          */
         boolean isBase;
 
@@ -44,8 +45,8 @@ final class RecentIncrements {
     }
 
     /**
-     * What remains of this replica's share of a counter after a delete, which removes only the
-     * increments that it has seen.
+     * What remains of this replica's subtotal of a counter after a delete. A delete removes only
+     * the increments that the deleting client saw.
      *
      * @param sum the sum of the remaining increments; empty if there are none
      * @param whenWritten to run once the sum is stored. It forgets the deleted increments, so that
@@ -73,9 +74,10 @@ final class RecentIncrements {
     }
 
     /**
-     * Finds the increments of a counter that survive a delete: those in this replica's subtotal
-     * that the delete has not seen. Empty if the delete saw none of the subtotal, or if the
-     * remembered increments are not enough to tell.
+     * Finds the increments of a counter that survive a delete. Each replica keeps its own subtotal
+     * of the counter. An increment in this replica's subtotal survives if the delete has not seen
+     * it. Empty if the delete saw none of the subtotal, or if too few increments are remembered to
+     * tell.
      *
      * @param share the write id of the subtotal, which this process wrote
      */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 final class RepairCoordinator {
 
-    /** The memory charged for each open repair, which also bounds their number. */
+    /** The memory reserved for each running repair. This also limits the number of repairs. */
     private static final int REPAIR_BYTES = 256 << 10;
 
     private final RingContext ctx;

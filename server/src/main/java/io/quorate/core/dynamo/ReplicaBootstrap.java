@@ -80,7 +80,7 @@ final class ReplicaBootstrap {
         }
     }
 
-    /** Cancels an unneeded full sync, starts a needed one, or starts serving when all are done. */
+    /** Cancels or starts full syncs as needed. A joining replica serves once all are done. */
     void reconcile() {
         fullSync.filter(current -> !needsFullSync(current.peer())).ifPresent(FullSync::giveUp);
         if (isSyncing() || !ctx.acceptsRows()) return;

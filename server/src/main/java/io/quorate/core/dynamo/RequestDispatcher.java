@@ -135,9 +135,9 @@ record RequestDispatcher(
     }
 
     /**
-     * Reads from a quorum before a delete, a set removal or an increment. The coordinator alone may
-     * lack a value, and would then delete nothing. Or it may have missed a counter's delete, and
-     * would add to the old count.
+     * Reads from a quorum before a delete, a set removal or an increment. Without this read, a
+     * coordinator that lacks the value would delete nothing. And a coordinator that has missed a
+     * counter's delete would add to the old count.
      */
     private void readAndWrite(Write write, CallContext callContext) {
         Consumer<RingReply> then =

@@ -85,9 +85,10 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether to stop waiting for a silent, leaving replica to hand off its rows. Never while that
-     * node is still a cluster member. Nor while this replica lacks a complete copy of the data,
-     * since the keyspace could end up empty. In those cases only an operator can end the wait.
+     * Whether to stop waiting for an unresponsive, leaving replica to hand off its rows. False
+     * while the leaving node is still a cluster member. Also false while the local replica lacks a
+     * complete copy of the data, since the keyspace could end up empty. In those two cases only an
+     * operator can end the wait.
      */
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)

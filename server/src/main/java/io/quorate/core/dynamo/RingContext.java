@@ -159,18 +159,18 @@ final class RingContext {
     }
 
     /**
-     * What remains of a write's timeout after its wait in the queue. Returns 0 if the write may
-     * have waited more than half the timeout: started so late, it would only time out with an
-     * unknown outcome.
+     * What remains of a write's timeout after the write has waited in the queue. Returns 0 if it
+     * may have waited more than half the timeout. A write that starts so late would only time out
+     * with an unknown outcome.
      */
     long nanosLeftOf(long timeoutNanos) {
         return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;
     }
 
     /**
-     * Whether this member may write the formats of this {@link ClusterVersion}. It must be able to
-     * read them even if not: a peer may learn of the new version earlier, and this member forgets
-     * the version for a moment when it restarts.
+     * Whether this member may write the formats of this {@link ClusterVersion}. The member must be
+     * able to read those formats even if this returns false, because peers may already write them.
+     * A peer may learn of the new version first, and this member briefly forgets it at a restart.
      */
     boolean hasVersion(int version) {
         return clusterVersion >= version;

@@ -202,8 +202,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(ctx.clockExchange.ownReport(from)));
-                // A report from a member that is not a replica means that an operator asked it for
-                // a repair. So start anti-entropy without waiting for the next tick.
+                // A non-replica sends a report only when an operator has asked it to start a
+                // repair. So start anti-entropy without waiting for the next tick.
                 if (report.condition() == ReplicaCondition.OUTSIDE)
                     ctx.clockExchange.exchangeSoon();
             }

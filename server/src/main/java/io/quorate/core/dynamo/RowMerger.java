@@ -57,7 +57,7 @@ final class RowMerger {
             return totals;
         }
 
-        /** Whether a write missing from the version vector was stored during this recount. */
+        /** Whether this recount overlapped the storing of a write that the version vector lacks. */
         boolean hasStrays() {
             return hasStrays;
         }
@@ -89,16 +89,16 @@ final class RowMerger {
         expiries = listener;
     }
 
-    /** Starts a recount of the row totals, which later merges keep up to date. */
+    /** Starts counting all keys and bytes anew. Merges update the count while it is running. */
     Recount recount() {
         recount = new Recount();
         return recount;
     }
 
     /**
-     * Records that a full sync has merged a peer's keys before {@code upTo}. For those keys, all
-     * writes in {@code clock}, the peer's version vector, now count as seen. Otherwise a stale
-     * third replica could resurrect a key whose tombstone is already gone.
+     * Records that a full sync has merged a peer's keys before {@code upTo}. {@code clock} is the
+     * peer's version vector. For the merged keys, every write in that vector now counts as seen.
+     * Otherwise a stale third replica could resurrect a key whose tombstone is already gone.
      */
     void setFullSyncProgress(DotSet clock, Bytes upTo) {
         fullSyncClock = clock;
@@ -116,9 +116,9 @@ final class RowMerger {
     }
 
     /**
-     * Merges another version of a key's row, with its full causal context, into the local one. Adds
-     * {@code writes}, ids of writes in that row, to the version vector even if that leaves many
-     * gaps.
+     * Merges another version of a key's row, with its full causal context, into the local row.
+     * {@code writes} holds ids of writes in that version. They are added to the version vector even
+     * if that leaves many gaps in the vector.
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
         Row before = buffer.row(key);

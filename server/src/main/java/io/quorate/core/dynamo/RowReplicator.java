@@ -101,7 +101,7 @@ final class RowReplicator {
             retryTimer.set(pauseNanos, () -> send(_ -> true, 2 * pauseNanos));
         }
 
-        /** Sends a hint for each silent replica, to different members where possible. */
+        /** Sends one hinted write per silent replica, spread over the members that hold hints. */
         private void sendHints(Dot dot, List<NodeId> silent) {
             List<NodeId> holders = hintHolders();
             if (holders.isEmpty()) return;

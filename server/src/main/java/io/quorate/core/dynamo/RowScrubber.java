@@ -18,17 +18,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Scrubs for corruption: checks all rows against their checksums and totals. To the peers, a lost
- * row would look like a deleted key, because the version vector still lists its write. So a corrupt
- * replica resets its version vector. It keeps its intact rows, which may be the only copies.
+ * Scrubs for corruption: checks each row's checksum, and compares the key and byte counts with the
+ * stored totals. A replica that finds corruption resets its version vector. Otherwise the vector
+ * would still list the write of a lost row, and peers would conclude that the key was deleted. The
+ * replica keeps its intact rows, which may be the only copies.
  */
 final class RowScrubber {
 
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * A peer's request for a full sync triggers a scrub, but not this soon after the last one. A
-     * peer that timed out during that scrub needs this time to try other replicas and ask again.
+     * For this long after a scrub, a peer's request for a full sync triggers no new scrub. A peer
+     * that timed out during the scrub needs this time to try other replicas and then ask again.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
@@ -36,9 +37,9 @@ final class RowScrubber {
     private static final long NANOS_PER_BYTE = 120;
 
     /**
-     * A scrub, which reads all rows, adds the write ids that it finds to the version vector only
-     * until the vector has this many ranges. It finds them in key order, not in id order, so each
-     * id may add a range.
+     * A scrub reads all rows, and adds their write ids to the version vector. It stops adding ids
+     * once the vector has this many ranges. The rows come in key order, not in id order, so each id
+     * may add a range.
      */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
 
@@ -68,7 +69,7 @@ final class RowScrubber {
         return fresh.isSet();
     }
 
-    /** Runs an action for a peer after the next scrub. It replaces that peer's earlier action. */
+    /** Runs an action after the next scrub. Replaces any action that still waits for this peer. */
     void scrubFor(NodeId peer, Runnable action) {
         waiting.put(peer, action);
         if (recount.isEmpty()) begin();

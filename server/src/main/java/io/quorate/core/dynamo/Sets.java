@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  */
 final class Sets {
 
-    /** The most elements of a set. Five replicas' full sets still fit one row when merged. */
+    /** The most elements in a set. The merge of five replicas' full sets still fits in one row. */
     private static final int ELEMENTS_MAX = 1_000;
 
     private static final int BYTES_MAX = 1 << 20;
@@ -52,8 +52,8 @@ final class Sets {
     }
 
     /**
-     * Whether an addition grows a set beyond its size limits. A set can already exceed them after
-     * replicas were merged. Adding an element that it already has is still allowed.
+     * Whether an addition grows a set beyond its size limits. A merge of replicas can leave a set
+     * above the limits. Adding an existing element to such a set is still allowed.
      */
     static boolean isOverfilled(Row before, Row after) {
         List<Sibling> elements = after.values();

@@ -15,9 +15,9 @@ final class SyncBarrier {
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that still lack some of the awaited writes, given each one's latest report.
-     * Those writes are chosen once, as soon as every replica is serving and has reported all its
-     * writes: they are the union of these reports.
+     * The replicas that have not yet reported all the awaited writes. The set of awaited writes is
+     * fixed the first time that every replica is serving and has reported all its writes. The set
+     * is the union of the reports at that time.
      */
     List<NodeId> behind(Map<NodeId, ClockReport> reports) {
         if (writes.isEmpty() && reports.values().stream().allMatch(ClockReport::isSteady))

@@ -120,7 +120,7 @@ final class WriteBuffer {
         memory.hold(unsyncedBytes);
     }
 
-    /** Removes all rows. The replica refuses writes and peers' rows until that is on disk. */
+    /** Removes all rows. Until that is durable, the replica refuses writes and rows from peers. */
     void clear() {
         change(metadata().withoutRows(), List.of(new StoreEdit.DropAllRows()), 0);
         isClearing = true;

@@ -24,17 +24,17 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Coordinates writes (Dynamo, section 4.5): admits a write, assigns its dot, fsyncs it, and only
- * then sends its row to the other replicas. If the fsync takes too long, the row is sent anyway,
- * and the other replicas alone make up W. Otherwise one hung disk would fail every write that it
- * had accepted.
+ * Coordinates writes (Dynamo, section 4.5). It admits a write, assigns its write id and fsyncs it.
+ * Normally it sends the row to the other replicas only after the fsync. If the fsync takes too
+ * long, it sends the row anyway, and all W acknowledgements must come from other replicas.
+ * Otherwise one hung disk would fail every write that its node had accepted.
  */
 final class WriteCoordinator {
 
     /** The memory charged for a write that waits for its session's earlier writes to arrive. */
     private static final int WAITING_BYTES = 8 << 10;
 
-    /** A write waits for the local fsync for half its remaining timeout, within these bounds. */
+    /** A write waits half its remaining timeout for the local fsync, clamped to these bounds. */
     private static final long DISK_WAIT_NANOS_MIN = 100_000_000;
 
     private static final long DISK_WAIT_NANOS_MAX = 500_000_000;
@@ -199,9 +199,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Replicates the waiting writes, oldest first, up to {@code last}. The order matters: a later
-     * row's causal context covers the earlier writes, so a replica that got it first would believe
-     * that it had already seen them.
+     * Replicates the waiting writes, oldest first, up to {@code last}. The order matters, because a
+     * later row's causal context covers the earlier writes. A replica that got the later row first
+     * would believe that it had already seen the earlier writes.
      */
     private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
         while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
@@ -232,15 +232,16 @@ final class WriteCoordinator {
         int took = copies.replicas().size();
         String why =
                 "only " + took + " of " + ctx.w(write.w()) + " replicas took the write in time";
-        // Omit the receipt if no replica has the write on disk: the receipt's causal context would
-        // make readers wait for a write that may be lost.
+        // If no replica has the write on disk, return no causal context (receipt) for it. That
+        // context would make readers wait for a write that may be lost.
         return new RingReply.Unknown(why, took == 0 ? Optional.empty() : Optional.of(receipt));
     }
 
     /**
-     * Adds a write's id to the session. If the session also wrote through this replica before its
-     * restart, this adds all of the replica's ids from before the restart, except those of lost
-     * writes. That keeps the session token small: one range of ids instead of one per restart.
+     * Adds a write's id to the client's session. The session may also have written through this
+     * replica before the replica restarted. In that case, also adds all of the replica's ids from
+     * before the restart, except those of lost writes. The session token then stays small: it holds
+     * one range of ids instead of one per restart.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 
 /**
  * Forwards a write to its coordinator: this member if possible, or else another replica. After a
- * timeout the write cannot be retried elsewhere, because it could be applied twice. So it goes only
- * to a replica that has just responded; if none has, one is probed first.
+ * timeout the write cannot be retried elsewhere, because it could be applied twice. So the write
+ * goes only to a replica that has just responded. If no replica has, the forwarder probes one
+ * first.
  */
 final class WriteForwarder {
 
@@ -35,8 +36,8 @@ final class WriteForwarder {
     private static final long HEDGE_NANOS = 20_000_000;
 
     /**
-     * The timeout for sending a counter's delete to one other replica. Every replica must get the
-     * delete, to reduce its own subtotal.
+     * The timeout for sending the delete of a counter to one other replica. Each replica keeps its
+     * own subtotal of the counter, so each must get the delete and reduce that subtotal.
      */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 

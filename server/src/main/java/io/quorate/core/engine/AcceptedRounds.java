@@ -7,14 +7,14 @@ import java.util.SortedMap;
  * Which entries of the write-ahead log are committed, and in which ballot rounds the others were
  * accepted. Paxos needs this, because it accepts entries in any order and more than once.
  *
- * @param learned the last commit index that Paxos recorded in the log or, if there is none, that
- *     Raft recorded. Entries above the commit index of Paxos are always loaded at startup
- * @param rounds maps the index of each uncommitted entry that was accepted again to the later round
- *     in which that happened
+ * @param learned the last commit index that Paxos recorded in the log; if Paxos recorded none,
+ *     Raft's last commit index. Entries above a Paxos commit index are always loaded at startup
+ * @param rounds for each uncommitted entry that was accepted again in a later round, that round, by
+ *     the entry's index
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 
-    /** The value for a journal with no commit index, and no entry re-accepted in a later round. */
+    /** Describes a journal that has no commit index, and in which no entry was accepted again. */
     public static final AcceptedRounds NONE = new AcceptedRounds(0, Collections.emptySortedMap());
 
     /** The round in which an entry was last accepted. */

@@ -22,16 +22,16 @@ import io.quorate.core.Machine;
 public interface Engine extends Machine<Input, Effect> {
 
     /**
-     * The longest time before an engine writes a new commit index to disk. After a restart, it
-     * applies the entries up to that index without contacting other members.
+     * The longest time before an engine writes a new commit index to disk. A restarted engine
+     * applies the entries up to the stored commit index without contacting other members.
      */
     long COMMIT_RECORD_NANOS_MAX = 1_000_000_000L;
 
     /**
      * When the engine needs its next {@link Input.Tick} if no other input comes, on the clock that
      * is passed to {@code step}. The node asks after each event loop iteration. An early tick does
-     * no harm. An iteration with a tick at this time does the work that was due, so the next wake
-     * time is later.
+     * no harm. A tick at the returned time does all work that is due, so after that iteration this
+     * method returns a later time.
      *
      * <p>A leader wakes at least once a heartbeat. So a long time between two of its steps means
      * that the process was paused.

@@ -10,7 +10,7 @@ public sealed interface Event {
     /** This node's role or round (Raft term or Paxos ballot number) changed. */
     record RoleChanged(EngineStatus.Role role, long round) implements Event {}
 
-    /** The leader that this node knows changed; empty while it knows none. */
+    /** This node's view of the leader changed. {@code leader} is empty if it knows no leader. */
     record LeaderChanged(long round, Optional<NodeId> leader) implements Event {}
 
     /** This node began to ask for votes or promises. */

@@ -3,7 +3,7 @@ package io.quorate.core.engine;
 /** One consensus group. Every peer message and every journal record names its group. */
 public record GroupId(int value) implements Comparable<GroupId> {
 
-    /** The group that lists all keyspaces, and stores those without a group of their own. */
+    /** This group lists all keyspaces, and stores each keyspace that has no group of its own. */
     public static final GroupId FIRST = new GroupId(1);
 
     public GroupId {

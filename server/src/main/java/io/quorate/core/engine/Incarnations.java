@@ -19,8 +19,8 @@ public final class Incarnations {
     private final TreeMap<NodeId, Long> met = new TreeMap<>();
 
     /**
-     * Records a node's data directory id. If the table is full, non-members are dropped; a node
-     * that later becomes a member reports its id again.
+     * Records a node's data directory id. If the table is full, drops the ids of non-members. That
+     * is safe, because a node reports its id again if it later becomes a member.
      */
     public void met(NodeId node, long incarnation, Members members) {
         if (met.size() >= NODES_MAX) met.keySet().retainAll(members.ids());

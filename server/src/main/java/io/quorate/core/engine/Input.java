@@ -93,8 +93,8 @@ public sealed interface Input {
     record TransferLeadership(long request, Optional<NodeId> to) implements Input {}
 
     /**
-     * The leader must step down although no node has taken over, and let other nodes campaign
-     * first. The engine ignores this if the other voters cannot form a quorum without it.
+     * Tells the leader to step down without a successor, and to let other nodes campaign first. The
+     * engine ignores this input if the other voters alone cannot form a quorum.
      */
     record Resign() implements Input {}
 

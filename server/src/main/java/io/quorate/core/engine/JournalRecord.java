@@ -21,14 +21,15 @@ public sealed interface JournalRecord {
     record Rebased(LogId base) implements JournalRecord {}
 
     /**
-     * The entries from {@code first} to {@code last} were accepted again in this Paxos round, later
-     * than the one that first proposed them. It does not cover entries written afterwards.
+     * Records that the entries from {@code first} to {@code last} were accepted again in the Paxos
+     * round {@code round}. They were first proposed in an earlier round. The record does not apply
+     * to entries that are written to the journal after it.
      */
     record Reaccepted(long first, long last, long round) implements JournalRecord {}
 
     /**
-     * The commit index of Paxos. If the journal has several entries for an index up to this one,
-     * the entry written last is the committed one.
+     * The commit index of Paxos. The journal may hold several entries with the same index. At or
+     * below the commit index, the entry written last is the committed one.
      */
     record Learned(long index) implements JournalRecord {}
 
@@ -39,8 +40,8 @@ public sealed interface JournalRecord {
     record Committed(long index) implements JournalRecord {}
 
     /**
-     * Removes all log entries up to this index; later entries stay. The state on disk already
-     * covers the index, and this node's entries up to it may differ from the committed ones.
+     * Removes all log entries up to this index, because they may differ from the committed entries.
+     * The state on disk already covers the index. Later entries stay.
      */
     record Superseded(long index) implements JournalRecord {}
 

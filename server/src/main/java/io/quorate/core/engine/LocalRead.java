@@ -4,8 +4,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * A batch of this node's own linearizable reads, from one event loop iteration. They share one
- * request id, the ticket of their {@link Input.Read}.
+ * A batch of this node's own linearizable reads, from one event loop iteration. The reads share one
+ * request id: {@code ticket}, taken from their {@link Input.Read}.
  */
 public record LocalRead(long ticket, Consumer<Effect> effects) implements ReadRounds.Reader {
 

@@ -4,12 +4,12 @@ import io.quorate.core.BudgetShare;
 import io.quorate.core.PeerBudgetShares;
 
 /**
- * An engine's shares of its node's memory for entries, in bytes. They apply in addition to its own
- * bounds.
+ * A consensus engine's shares of its node's memory for log entries, in bytes. These limits apply in
+ * addition to the engine's own limits.
  *
- * @param unapplied entries that are not applied yet
- * @param cached applied entries that a member still lacks
- * @param inflight entries in flight to each member, because all groups use the same link
+ * @param unapplied for entries that are not applied yet
+ * @param cached for applied entries that a member still lacks
+ * @param inflight for entries in flight to each member; all groups share the link to that member
  */
 public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetShares inflight) {
 

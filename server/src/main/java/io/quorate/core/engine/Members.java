@@ -58,8 +58,9 @@ public record Members(
     public static final int MEMBERS_MAX = 32;
 
     /**
-     * The most ids of removed nodes that a membership remembers. Beyond this the oldest is dropped.
-     * That node still cannot return, because members also check the id of its data directory.
+     * The most ids of removed nodes that a membership remembers. Beyond this, the oldest id is
+     * forgotten. A forgotten node still cannot rejoin, because members also check the id of its
+     * data directory.
      */
     public static final int REMOVED_MAX = 1_024;
 

@@ -35,7 +35,7 @@ public final class MembersCodec {
     private static final byte FORMAT_WITH_SWITCHOVERS = 4;
     private static final int HEAD_BYTES = 6;
 
-    // A phase or suffrage is stored as its position in these lists, counted from 1.
+    // A phase or suffrage (voting status) is stored as its position in these lists, from 1.
     private static final List<Phase> PHASES =
             List.of(Phase.SETTLED, Phase.CATCHING_UP, Phase.JOINT);
     private static final List<Suffrage> SUFFRAGES =

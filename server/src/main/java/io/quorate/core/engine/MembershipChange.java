@@ -97,9 +97,9 @@ public sealed interface MembershipChange {
                                 ? firstUnknown(members, before, ids)
                                 : Optional.of(new Refusal.ChangeInProgress());
                     }
-                    // Refuse to set the write quorum to the size that an unfinished change is
-                    // already setting. Otherwise a caller that retries would be told of success
-                    // before the change is complete.
+                    // Refuse if an unfinished change is already setting the write quorum to this
+                    // size. Otherwise a caller that retries would be told of success before the
+                    // change is complete.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())
@@ -112,8 +112,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Demoting a voter to a learner, even a voter that was being removed, raises the count of
-        // site switchovers. The other groups copy a demotion only if they see that count grow.
+        // Count each demotion of a voter to a learner as a site switchover, even if the voter was
+        // being removed. The other groups copy a demotion only when the switchover count grows.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

@@ -1,8 +1,9 @@
 package io.quorate.core.engine;
 
 /**
- * Counts a Paxos node's slots above its commit index: those in which it has {@code accepted} a
- * value, and the empty ({@code missing}) ones below the last of these.
+ * Counts a Paxos node's slots above its commit index. {@code accepted} counts the slots in which
+ * the node has accepted a value. {@code missing} counts the empty slots below the highest accepted
+ * slot.
  */
 public record OpenSlots(long accepted, long missing) {
 

@@ -8,18 +8,19 @@ import java.util.function.LongPredicate;
 
 /**
  * The leader's side of ReadIndex: linearizable reads without log entries (Raft thesis 6.4). For
- * each batch of reads the leader notes its commit index and begins a numbered round of heartbeats,
- * whose responses echo the number. A quorum of echoes proves that no later leader had been elected
- * when the reads arrived. A read never joins a round that began before it.
+ * each batch of reads, the leader notes its commit index and begins a numbered round of heartbeats.
+ * The responses echo the number. A quorum of echoes proves that no later leader had been elected
+ * when the reads arrived. A read never joins a round that began before the read arrived.
  *
- * <p>The engine decides when its commit index is complete, and what a quorum is.
+ * <p>The engine decides what a quorum is, and when its commit index covers all that earlier leaders
+ * committed.
  */
 public final class ReadRounds {
 
     /** A local or remote caller that waits for a read index. */
     public interface Reader {
 
-        /** Delivers, exactly once, the index to apply before the read; empty if unconfirmed. */
+        /** Called once, with the index that the read must wait for; empty if none was confirmed. */
         void respond(OptionalLong index);
     }
 
@@ -32,7 +33,7 @@ public final class ReadRounds {
         /** Whether to begin a heartbeat round now, although no read waits, to renew the lease. */
         boolean isRoundDue();
 
-        /** Records the start time of a heartbeat round, from which its lease will count. */
+        /** Records when a heartbeat round starts. The leader lease counts from that time. */
         void roundBegins(long round);
     }
 
@@ -78,7 +79,7 @@ public final class ReadRounds {
         arrived.add(reader);
     }
 
-    /** Whether to begin a heartbeat round: reads wait, and rounds in flight are below the limit. */
+    /** Whether to begin a heartbeat round: a read is waiting, and not too many rounds are open. */
     public boolean canBeginRound() {
         return !arrived.isEmpty() && rounds.size() < roundsMax;
     }

@@ -3,11 +3,11 @@ package io.quorate.core.engine;
 import java.util.List;
 
 /**
- * A range of the log that the journal holds, but that is too large to load at once. The engine
- * reads its entries back when it needs them.
+ * A range of log entries that the journal holds, but that is too large to load at once. The engine
+ * reads these entries from the journal when it needs them.
  *
- * @param lastOfTerms the last entry of each term in it, ascending; none if nothing is skipped. The
- *     last one is the last of the range
+ * @param lastOfTerms the last entry of each term in the range, ascending; empty if nothing is
+ *     skipped. The list ends with the range's last entry
  * @param memberships the membership entries in the range
  */
 public record SkippedEntries(List<LogId> lastOfTerms, List<Entry> memberships) {

@@ -28,8 +28,8 @@ public record TargetMembership(
     }
 
     /**
-     * A target membership whose write quorum is a majority. The change to it is not a switchover,
-     * which moves the votes to another site.
+     * A target membership whose write quorum is a majority. Not for a switchover (a planned move of
+     * the votes to another site).
      */
     public TargetMembership(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
         this(voters, learners, Members.MAJORITY, 0);

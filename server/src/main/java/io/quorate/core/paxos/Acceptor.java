@@ -40,9 +40,9 @@ final class Acceptor {
         if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
             open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
-            // This node may have copied the value from a peer as already chosen, and then crashed
-            // before it recorded that the value is chosen. The value now looks merely accepted, and
-            // accepting implies a promise, so raise the promise to the value's round.
+            // Raise the promise to the value's round, because accepting a value implies a promise.
+            // The promise can be lower if this node copied a chosen value from a peer, and crashed
+            // before marking it as chosen. Such a value now looks merely accepted.
             if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());
@@ -112,8 +112,8 @@ final class Acceptor {
 
     /**
      * Drops values that earlier ballots left at the end of the log, in slots where the current
-     * leader's phase 1 found nothing. They cannot have been chosen. In an idle group they would
-     * never be overwritten, and would keep the journal from being trimmed.
+     * leader's phase 1 found nothing. These values cannot have been chosen. An idle group would
+     * never overwrite them, so they would keep the journal from being trimmed.
      */
     void dropStaleVotes(long opening) {
         long from = 0;

@@ -88,7 +88,7 @@ final class CatchUpClient {
         waitNanos = Math.min(2 * (context.nowNanos() - request.get().sinceNanos()), WAIT_NANOS_MAX);
     }
 
-    /** The chosen values in a response that continue what this node has learned. */
+    /** The response's chosen values that directly follow this node's last learned slot. */
     List<Entry> newValues(Values response) {
         long next = learner.learned() + 1;
         if (response.values().isEmpty() || response.values().getFirst().index() > next)
@@ -99,8 +99,8 @@ final class CatchUpClient {
     }
 
     /**
-     * Requests the next chunk if one is due, up to slot {@code lastLacking}. The node expects to
-     * have the later values already.
+     * Requests the next chunk of chosen values if a request is due. The request ends at slot {@code
+     * lastLacking}, because this node probably has the values of later slots already.
      */
     void turnEnds(LongSupplier lastLacking) {
         long next = learner.learned() + 1;

@@ -75,8 +75,8 @@ final class CatchUpServer {
     }
 
     /**
-     * After a snapshot transfer, briefly sends that member no new snapshot, so that its outdated
-     * catch-up requests do not start another transfer.
+     * Records the end of a snapshot transfer. The requester gets no new snapshot for a short time,
+     * so that its outdated catch-up requests do not start another transfer.
      */
     void snapshotEnded(NodeId requester, Optional<LogId> base) {
         if (!snapshotsInFlight.remove(requester)) return;

@@ -16,13 +16,14 @@ import java.util.TreeMap;
 
 /**
  * Phase 2 of one ballot, for many slots at once (the commanders of "Paxos Made Moderately
- * Complex"). Acceptors take the slots in any order, and each slot may have another quorum.
+ * Complex"). Acceptors accept the slots in any order, and each slot may be chosen by a different
+ * quorum.
  *
- * <p>A membership entry is a barrier (a "stop sign"). It is proposed only when all slots below it
- * are chosen, and nothing above it is proposed until it is chosen itself. Choosing it needs a write
- * quorum of the old voters and one of the new. That quorum of new voters has then promised this
- * ballot, and blocks all lower ones. So the ballot that first proposed the membership may continue
- * without another phase 1.
+ * <p>A membership entry is a barrier (a "stop sign"). It is proposed only when all lower slots are
+ * chosen. No higher slot is proposed until the entry is chosen. Choosing it needs two write
+ * quorums: one of the old voters and one of the new voters. By accepting the entry, those new
+ * voters also promise this ballot, and so block all lower ballots. So the ballot that first
+ * proposed the membership may continue without another phase 1.
  */
 final class Commander {
 
@@ -82,7 +83,7 @@ final class Commander {
 
     /**
      * Phase 2a: proposes the queued values, in slots up to {@code limit}. The local acceptor
-     * accepts them first, and the others are sent what it holds.
+     * accepts the values first. They are then sent from its log to the other acceptors.
      */
     void propose(long limit) {
         long last = Math.min(limit, stopSign.map(this::lastBefore).orElse(placed));

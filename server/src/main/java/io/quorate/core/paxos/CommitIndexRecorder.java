@@ -7,9 +7,10 @@ import io.quorate.core.engine.JournalRecord;
 import java.util.ArrayDeque;
 
 /**
- * Persists the commit index, up to which this node has learned. Without it, a restarted node would
- * have to ask the voters of old memberships, who may be gone. The record is piggybacked on other
- * writes, and is written alone only after a membership change or when the group is idle.
+ * Persists the commit index: the slot up to which this node knows all chosen values. Without that
+ * record, a restarted node would have to ask the voters of old memberships, who may be gone. The
+ * record normally goes with another write. It is written alone only after a membership change or
+ * when the group is idle.
  */
 final class CommitIndexRecorder {
 

@@ -19,8 +19,8 @@ import java.util.Optional;
 final class Follower {
 
     /**
-     * A lagging node buffers only 1/16 of the usual bytes of accepted values, because they may stay
-     * in memory until it gets a snapshot.
+     * A lagging node divides its byte limit for accepted values by this number. The limit is lower
+     * because the values may stay in memory until the node gets a snapshot.
      */
     private static final int LAGGING_DIVISOR = 16;
 
@@ -104,8 +104,8 @@ final class Follower {
     }
 
     /**
-     * Whether the buffer of accepted values has room. The first unlearned slot always fits, because
-     * the buffer cannot drain without it.
+     * Whether the buffer of accepted values has room. The size limit does not apply to the first
+     * slot whose chosen value this node lacks, because the buffer cannot drain without that value.
      */
     private boolean hasCapacityFor(SlotRange slots) {
         if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)

@@ -32,10 +32,10 @@ final class Inflight {
     private long sent;
     private long bytes;
 
-    /** When the oldest batch counts as lost. Acknowledgements of later ones do not extend this. */
+    /** When the oldest batch counts as lost. Acks of later batches do not postpone this time. */
     private long timeoutAtNanos;
 
-    /** Set after a timeout: send one batch at a time until one arrives, as the link may be slow. */
+    /** Set after a timeout, as the link may be slow: send single batches until one is accepted. */
     private boolean isProbing;
 
     Inflight(PaxosContext context, NodeId acceptor) {
@@ -56,8 +56,8 @@ final class Inflight {
     }
 
     /**
-     * Handles an acknowledgement. If a later batch is acknowledged first, the earlier one counts as
-     * lost, unless it was already a retransmission.
+     * Handles an acknowledgement. An unacknowledged batch counts as lost if a later batch is
+     * acknowledged before it. This rule does not apply to a batch that is itself a retransmission.
      */
     void acknowledged(Accepted response) {
         for (SlotRange range : response.slots())
@@ -89,7 +89,7 @@ final class Inflight {
         bytes = 0;
     }
 
-    /** Forgets which of the chosen slots this acceptor has accepted, to free memory. */
+    /** Frees memory by dropping this acceptor's acknowledgements of slots up to {@code chosen}. */
     void removeChosen(long chosen) {
         accepted.removeThrough(chosen);
     }

@@ -9,14 +9,14 @@ import io.quorate.core.engine.RecoveredState;
 import java.util.Optional;
 
 /**
- * The repair of an acceptor whose journal lost records to corruption. It may have lost votes, so it
- * responds to no Prepare. It accepts only ballots above the highest round that the lost records
- * could have promised.
+ * Repairs an acceptor whose journal lost records to corruption. The acceptor may have lost votes,
+ * so it responds to no Prepare. It accepts only ballots above the highest round that the lost
+ * records could have promised.
  *
- * <p>The leader of such a ballot ran phase 1 without this node. So every value that a lost vote
- * helped to choose lies below that leader's first no-op. The node is repaired once it has learned
- * all slots up to that no-op. Accepting a later slot is not enough, because that says nothing about
- * the slots before it.
+ * <p>The leader of such a ballot ran phase 1 without this node, and then proposed a no-op. Any
+ * value that was chosen with a lost vote is in a slot before that first no-op. So the node is
+ * repaired once it has learned all slots up to the no-op. Accepting a later slot is not enough,
+ * because that says nothing about the earlier slots.
  */
 final class JournalRepair {
 

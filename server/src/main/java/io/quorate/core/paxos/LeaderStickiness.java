@@ -41,8 +41,8 @@ final class LeaderStickiness {
     }
 
     /**
-     * The duration of the longest leader lease that this node may have granted. It is persisted,
-     * because after a restart the node must wait that long.
+     * The duration of the longest leader lease that this node may have granted. The duration is
+     * persisted, because a restarted node must wait until such a lease has expired.
      */
     long longestLeaseNanos() {
         return Math.max(
@@ -60,8 +60,8 @@ final class LeaderStickiness {
     }
 
     /**
-     * Stops ignoring other proposers for the sake of the last leader, which is gone. A lease
-     * already granted to that leader still holds.
+     * Called when the last leader is gone. This node no longer ignores other proposers to protect
+     * that leader. A lease already granted to that leader still holds.
      */
     void leaderIsGone() {
         isConnected = false;
@@ -76,8 +76,9 @@ final class LeaderStickiness {
     }
 
     /**
-     * Whether to ignore a proposer, because of a live leader or a lease. A lease never blocks its
-     * own holder, which gives it up by asking for a new ballot.
+     * Whether to ignore a proposer, because this node has a live leader or has granted a leader
+     * lease. A proposer is never ignored because of its own lease: by starting a new ballot, it
+     * gives that lease up.
      */
     boolean ignores(NodeId proposer) {
         if (isLastLeader(proposer)) return !context.isDue(formerLeasesEndNanos);

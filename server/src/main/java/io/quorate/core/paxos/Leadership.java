@@ -19,15 +19,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A ballot that has passed phase 1. It proposes again the values that phase 1 found, then a no-op
- * called its "opening", and then commands. If phase 1 found a membership change, the ballot has no
- * opening: it only gets that change chosen, and the new members decide about the next ballot.
+ * A ballot that has passed phase 1. It first proposes again the values that phase 1 found. Then it
+ * proposes a no-op, called its "opening", and then commands. If phase 1 found a membership change,
+ * the ballot has no opening: it only gets that change chosen, and the new members decide about the
+ * next ballot.
  *
- * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So every
- * later leader finds this opening, and puts its own in a higher slot. That turns this ballot's
- * commands that the later leader did not find into no-ops (see {@code NoOpFiller}). Without the
- * wait, a second leader could miss this ballot entirely and write to lower slots. A third could
- * then recover this ballot's commands, which would undo the second leader's writes.
+ * <p>Commands get their slots at once, but are proposed only after the opening is chosen. So every
+ * later leader finds this opening, and puts its own opening in a higher slot. If the later leader
+ * misses some of this ballot's commands, its opening turns them into no-ops (see {@code
+ * NoOpFiller}). Without the wait, a second leader could miss this ballot entirely and write to
+ * lower slots. A third leader could then recover this ballot's commands, which would undo the
+ * second leader's writes.
  */
 final class Leadership {
 
@@ -35,8 +37,8 @@ final class Leadership {
     private static final int DISK_TIMEOUTS = 2;
 
     /**
-     * A ballot that finds an unfinished membership change may only complete that change. Its leader
-     * steps down if that takes more than this many election timeouts.
+     * A new leader that finds an unfinished membership change may do nothing else in its ballot but
+     * complete that change. It steps down if that takes more than this many election timeouts.
      */
     private static final int FINISHING_TIMEOUTS = 16;
 
@@ -95,8 +97,8 @@ final class Leadership {
     }
 
     /**
-     * Whether this leader's own removal has a slot. It then takes no more commands, because it
-     * would not learn whether they are chosen.
+     * Whether the change that removes this leader has been assigned a log slot. The leader then
+     * takes no more commands, because it would never learn whether they were chosen.
      */
     boolean isLeaving() {
         return !commander.stopSign().orElse(learner.configuration()).allowsLeader(context.self);
@@ -132,9 +134,9 @@ final class Leadership {
     }
 
     /**
-     * Whether this ballot may continue after learning this chosen value from a peer. It may only if
-     * it proposed the same value in that slot. Otherwise its followers would take their different
-     * value for chosen once the leader's commit index passes the slot.
+     * Whether this leader may keep its ballot after a peer reports a chosen value. It may only if
+     * it proposed the same value in that slot. Otherwise its followers hold a different value,
+     * which they would wrongly treat as chosen once the leader's commit index passes the slot.
      */
     boolean agreesWith(Entry chosen) {
         return chosen.index() < opening && roles.acceptor().open.find(chosen.id()).isPresent();
@@ -142,9 +144,9 @@ final class Leadership {
 
     /**
      * Whether to keep leading although an acceptor has refused this ballot. The leader stays if it
-     * can still commit but too few nodes are up to elect another, which is possible with a write
-     * quorum below a majority. A refusing acceptor counts as up only if it sends pre-votes; one
-     * that is repairing its journal sends none.
+     * can still commit, and too few nodes are up to elect another leader. That can happen when the
+     * write quorum is smaller than a majority. A refusing acceptor counts as up only if it sends
+     * pre-votes. An acceptor that is repairing its journal sends none.
      */
     boolean survivesRefusalBy(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);
@@ -179,10 +181,10 @@ final class Leadership {
     }
 
     /**
-     * Serves reads. Call it only once the leader has learned all that earlier ballots may have
-     * chosen. It completes confirmed heartbeat rounds before starting a new one, because only a
-     * limited number may be in flight. It checks again afterwards, in case the new round needs no
-     * peer's response.
+     * Serves reads. Call it only once the leader has learned every value that earlier ballots may
+     * have chosen. Only a limited number of heartbeat rounds may be in flight, so confirmed rounds
+     * are completed before a new round starts. The new round is checked at once too, because it may
+     * need no response from any peer.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);
@@ -192,8 +194,8 @@ final class Leadership {
     }
 
     /**
-     * Whether enough peers have echoed this heartbeat round to prove that no higher ballot had
-     * passed phase 1 when the round began.
+     * Whether enough peers have acknowledged this heartbeat round. Enough acknowledgements prove
+     * that no higher ballot had passed phase 1 when the round began.
      */
     private boolean isEchoed(long readRound) {
         return peers.blockElections(peer -> peer.confirmedRound() >= readRound);

@@ -16,9 +16,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Leadership transfer. The leader takes no more commands, waits a little until its callers have
- * their responses, and tells the transferee to begin a ballot. The transferee may lack the newest
- * values, which phase 1 brings it. After a timeout the leader goes on as before.
+ * Leadership transfer. The leader stops accepting commands, and waits briefly for its pending
+ * commands to be answered. It then tells the transferee to begin a ballot. The transferee learns
+ * any values that it lacks in phase 1. If the transfer times out, the leader resumes.
  */
 final class LeadershipTransfer {
 
@@ -84,7 +84,7 @@ final class LeadershipTransfer {
         return Optional.of(new InvalidChange(problem, to));
     }
 
-    /** Whether an election quorum is up. A leader with a small write quorum may lack one. */
+    /** Whether enough nodes are up to elect a leader. Writes may get by with a smaller quorum. */
     private boolean couldElect(Leadership leadership) {
         return roles.learner()
                 .quorums()
@@ -105,9 +105,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Tells the transfer target to take over, once it has caught up; otherwise the group would have
-     * no leader during the catch-up. If the caller named no target, a lagging one is replaced after
-     * a short wait. The wait lets a new leader learn its peers' progress.
+     * Tells the transfer target to take over, but only after it has caught up. Otherwise the group
+     * would have no leader while the target catches up. If the caller named no target, this leader
+     * waits briefly to learn its peers' progress, and then replaces a target that lags.
      */
     void sendTakeOverWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;

@@ -125,7 +125,7 @@ final class Learner {
         }
     }
 
-    /** Learns the chosen values of the next slots, whatever this node has accepted there. */
+    /** Learns the chosen values of the next slots, even if this node accepted other values. */
     void learnValues(List<Entry> values) {
         storage.write(values.stream().filter(value -> open.find(value.id()).isEmpty()).toList());
         for (Entry value : values) learn(new StoredValue(value, value.term(), storage.ticket()));
@@ -162,9 +162,9 @@ final class Learner {
         supersede(base);
         if (members.isEmpty()) return;
         if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
-        // Record the snapshot's slot as the start of the membership, even if the members are the
-        // same: they may have changed and changed back. The new slot makes a running phase 1 start
-        // over.
+        // Record the snapshot's slot as the start of the membership. Do so even if the members are
+        // the same, since they may have changed and changed back. If phase 1 is running, the new
+        // start slot restarts it.
         configuration = new Configuration(base, members);
     }
 
@@ -173,7 +173,7 @@ final class Learner {
         storage.record(new JournalRecord.Superseded(base));
     }
 
-    /** The slot up to which every member has durably learned, so the journal may be trimmed. */
+    /** Every member has durably learned all slots up to this one, so the journal may drop them. */
     long durableOnAll() {
         return durableOnAll;
     }
@@ -184,7 +184,10 @@ final class Learner {
         context.emit(new Effect.Released(durableOnAll));
     }
 
-    /** Evicts chosen values that nobody needs, or that exceed the cache. The journal has them. */
+    /**
+     * Evicts chosen values that nobody needs, then more if the cache is too large. Evicted values
+     * can still be read from the journal.
+     */
     void trim(long delivered) {
         long last = written();
         chosen.removeThrough(Math.min(last, Math.min(delivered, durableOnAll)));

@@ -3,12 +3,12 @@ package io.quorate.core.paxos;
 /**
  * Times and limits of a Paxos engine. Times are in nanoseconds.
  *
- * @param timeoutNanos the election timeout T: a node waits for its leader between T and 2 T; a
- *     leader that hears from no quorum for T steps down; an acceptor that has heard from a leader
+ * @param timeoutNanos the election timeout T. A node waits between T and 2 T for its leader. A
+ *     leader steps down if it hears from no quorum for T. After hearing from a leader, an acceptor
  *     ignores other proposers for T
  * @param heartbeatNanos the heartbeat interval
- * @param leaseNanos for how long each response to a leader promises to ignore other proposers,
- *     whatever happens; 0 for no leases
+ * @param leaseNanos the length of the leader lease; 0 for no leases. After each response to a
+ *     leader, an acceptor ignores other proposers for this long, whatever happens
  */
 public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNanos, Bounds bounds) {
 
@@ -38,8 +38,8 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
                 new Bounds(512, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
 
         /**
-         * The most bytes of not yet chosen values that an acceptor holds. The same limit applies
-         * separately to the values that it has not yet applied.
+         * The most bytes of values that an acceptor holds while they are not yet chosen. A separate
+         * limit of the same size covers the values that are not yet applied.
          */
         long backlogBytesMax() {
             return 2 * windowBytesMax;

@@ -63,12 +63,12 @@ final class PaxosContext {
         return nowNanos + count * config.timeoutNanos();
     }
 
-    /** When the first heartbeat after a time is due. A node's groups send theirs together. */
+    /** The next heartbeat time after {@code nanos}. All groups of a node use the same times. */
     long heartbeatAfter(long nanos) {
         return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }
 
-    /** Caps a limit on unapplied bytes at the memory that the other groups have left. */
+    /** Lowers a limit on unapplied bytes to fit the memory that other groups are not using. */
     long withinShare(long bytes) {
         return Math.min(bytes, memory.unapplied().capacity());
     }

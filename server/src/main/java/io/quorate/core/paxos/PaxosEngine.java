@@ -35,8 +35,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A node of Multi-Paxos, which is proposer, acceptor and learner at once. This class passes each
- * input to the part that owns the state. At the end of an event loop iteration the parts act on all
- * of its inputs together, with one write to the disk.
+ * input to the component that owns the affected state. The components act at the end of each event
+ * loop iteration, so all inputs of one iteration share one disk write.
  */
 public final class PaxosEngine implements Engine {
 

@@ -57,7 +57,7 @@ final class PreVoteCampaign {
         this.random = random;
     }
 
-    /** Resets the election timer, to give another node's ballot time. */
+    /** Resets the election timer, so that another node has time to finish its ballot. */
     void resetTimer() {
         willing.clear();
         failures = 0;

@@ -22,8 +22,8 @@ final class Progress {
     private long sentRound;
 
     /**
-     * The commit index that the member must reach next. The time that the member takes to reach it
-     * shows whether it keeps up.
+     * The commit index that the member must reach next. The leader measures how long this takes, to
+     * tell whether the member keeps up.
      */
     private long goal;
 
@@ -64,8 +64,8 @@ final class Progress {
     }
 
     /**
-     * Records a pre-vote request from the member. It counts as leaderless for two election
-     * timeouts, since a leaderless member would ask again within that time.
+     * Records a pre-vote request from the member. The member then counts as leaderless for two
+     * election timeouts. If it still had no leader, it would ask again within that time.
      */
     void polled() {
         pollsUntilNanos = context.inTimeouts(2);
@@ -118,7 +118,7 @@ final class Progress {
         sentRound = message.readRound();
     }
 
-    /** Whether a heartbeat is due: by time, or at once for waiting reads or a new membership. */
+    /** Whether a heartbeat is due. Waiting reads or a new membership make one due at once. */
     boolean isHeartbeatDue(Learner learner, long readRound) {
         return sentRound < readRound
                 || sentLearned < learner.configuration().slot()

@@ -21,13 +21,13 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The proposer. It has at most one ballot, which a {@link PreVoteCampaign} begins, a {@link Scout}
- * takes through phase 1, and a {@link Leadership} uses until a higher ballot comes. Any voter may
- * lead, even with an incomplete log.
+ * The proposer. It has at most one ballot. A {@link PreVoteCampaign} begins the ballot, and a
+ * {@link Scout} runs its phase 1. A {@link Leadership} then uses the ballot until a higher one
+ * appears. Any voter may lead, even with an incomplete log.
  *
- * <p>With a write quorum below a majority, enough nodes may be up to commit but too few for phase
- * 1. So a leader that steps down keeps its ballot. If its next pre-vote fails, but finds a write
- * quorum that has promised no later ballot, it resumes the old one. That needs no phase 1: to the
+ * <p>With a write quorum below a majority, enough nodes may be up to commit, but too few for phase
+ * 1. So a leader that steps down keeps its ballot. If its next pre-vote fails, it resumes that
+ * ballot, provided that a write quorum has promised no later one. Resuming needs no phase 1: to the
  * acceptors, the proposer was only slow.
  */
 final class Proposer {
@@ -97,8 +97,8 @@ final class Proposer {
     }
 
     /**
-     * Leads again in the ballot from which this node stepped down, without a new phase 1. This is
-     * safe if the pre-vote responses show a write quorum that has promised no later ballot.
+     * Resumes leading with the ballot from which this node stepped down, and skips phase 1. This is
+     * safe if pre-vote responses show that a write quorum of acceptors promised no later ballot.
      */
     private boolean tryResume() {
         // Do not resume the ballot if this node has learned chosen values since it stepped down:
@@ -249,9 +249,9 @@ final class Proposer {
     }
 
     /**
-     * Handles a refusal of this node's ballot. A leader steps down and campaigns at once: its
-     * followers may still be ignoring other proposers. A proposer in phase 1 backs off, to let its
-     * rival finish.
+     * Handles a refusal of this node's ballot. If this node leads, it steps down and campaigns
+     * again at once, because its followers may still be ignoring all other proposers. If this node
+     * is in phase 1, it backs off to let its rival finish.
      */
     void receive(NodeId from, Refused refused) {
         highestRound = Math.max(highestRound, refused.promised());

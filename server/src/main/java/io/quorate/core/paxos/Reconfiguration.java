@@ -15,14 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Membership changes, on the leader. New voters first catch up as learners. Then one entry switches
- * the voters, and keeps the old ones as learners. A last entry removes those. The membership
- * records the progress of a change, so the next leader continues it.
+ * Runs membership changes on the leader, in three steps. First, the new voters catch up as
+ * learners. Second, one entry makes them voters, and makes the leaving voters learners. Third, a
+ * last entry removes those learners. The membership records the progress of a change, so the next
+ * leader can continue it.
  *
- * <p>Each step waits until a write quorum has durably learned the previous one. From then on every
- * phase 1 reaches a node that knows that step, so the earlier voters are never needed again. The
- * wait also ensures that a quorum under the new rules holds the whole log. So a change of the
- * voters or of the write quorum is complete only after the last entry.
+ * <p>Each step waits until a write quorum has durably learned the previous step. From then on,
+ * every phase 1 reaches a node that knows the previous step, so the earlier voters are never needed
+ * again. The wait also ensures that a quorum under the new rules holds the whole log. So a change
+ * of the voters or of the write quorum is complete only after the last entry.
  */
 final class Reconfiguration {
 

@@ -86,7 +86,7 @@ final class Scout {
         return true;
     }
 
-    /** Takes the values that another acceptor holds, and returns whether they were new. */
+    /** Stores the values fetched from another acceptor. Returns whether they were new. */
     boolean receive(Values response) {
         if (response.values().isEmpty()) return false;
         Entry first = response.values().getFirst();
@@ -104,8 +104,9 @@ final class Scout {
     /**
      * Advances Paxos phase 1 as far as possible.
      *
-     * @return once phase 1 is complete, the values that the proposer must propose. The list stops
-     *     at the first membership change, because later slots need a quorum of the new members
+     * @return the values that the proposer must propose; empty until phase 1 is complete. The list
+     *     stops at the first membership change, because later slots need a quorum of the new
+     *     members
      */
     Optional<List<Entry>> advance() {
         if (!roles.acceptor().isPromiseDurable()) return Optional.empty();

@@ -23,8 +23,8 @@ import java.util.TreeSet;
 public record Placement(Zones zones, int seed) {
 
     /**
-     * Chooses {@code free} nodes to add to the {@code holders}, which keep their replicas, for
-     * {@code copies} replicas in total. Returns fewer than needed if too few are free.
+     * Chooses nodes from {@code free} to bring the replica count up to {@code copies}. The {@code
+     * holders} keep their replicas. Returns fewer nodes than needed if too few are free.
      */
     public List<NodeId> add(int copies, Collection<NodeId> holders, Collection<NodeId> free) {
         List<String> used = new ArrayList<>(holders.stream().map(zones::of).toList());

@@ -71,9 +71,9 @@ public record Sites(
     }
 
     /**
-     * The next version of the assignment of nodes to sites, one step closer to the configured one;
-     * empty if no step is possible now. A site may change only once a majority of its nodes have
-     * stored the current version. A node may join a site only once it has stored that version too.
+     * The next version of the node-to-site assignment, one step closer to the configured one; empty
+     * if no step is possible now. A site may gain or lose a node only once a majority of its nodes
+     * have stored the current version. A joining node must have stored that version too.
      *
      * @param wanted the configured site of each member
      * @param hasStored whether a node has the current version on its disk
@@ -105,8 +105,8 @@ public record Sites(
     }
 
     /**
-     * The sites after the promotion of a standby site, which keeps only these members and ends the
-     * given epoch.
+     * The sites after a standby site is promoted to primary. Only {@code members} remain. {@code
+     * epoch} is the epoch that the promotion ends.
      */
     public Sites promoted(Set<NodeId> members, long epoch) {
         var left = new TreeMap<>(byNode);

@@ -21,7 +21,7 @@ final class CommitIndexRecorder {
     private long recorded;
 
     /**
-     * The time from which the next journal write also records commitIndex. Empty if commitIndex has
+     * From this time on, the next journal write also records commitIndex. Empty if commitIndex has
      * not changed since it was last recorded.
      */
     private OptionalLong dueNanos = OptionalLong.empty();
@@ -38,8 +38,8 @@ final class CommitIndexRecorder {
     }
 
     /**
-     * If it is time to persist commitIndex, adds it to {@code records}. It goes last, so that it
-     * follows the entries that it covers.
+     * If it is time to persist commitIndex, appends a commit record to {@code records}. The commit
+     * record goes last, so that the committed entries are written before it.
      */
     void addIfDue(long nowNanos, long commitIndex, List<JournalRecord> records) {
         if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) return;

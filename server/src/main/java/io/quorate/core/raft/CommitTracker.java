@@ -97,8 +97,8 @@ final class CommitTracker {
     }
 
     /**
-     * Stops applying until a snapshot replaces the discarded state machine. The log still grows,
-     * and this server still counts in every quorum, as the entries it acknowledges are on its disk.
+     * Stops applying entries until a snapshot replaces the discarded state machine. This server
+     * still appends entries and counts in every quorum, because it stores what it acknowledges.
      */
     void stateDiscarded() {
         isStateDiscarded = true;
@@ -183,7 +183,7 @@ final class CommitTracker {
         return fetchTicket == 0 && state.log.appliedIndex() >= applyingIndex;
     }
 
-    /** Reads entries from the journal that are not in memory, in chunks. */
+    /** Requests from the journal the next chunk of committed entries that are not in memory. */
     private void fetch(long end) {
         if (!mayFetch()) return;
         fetchTicket = state.effects.nextFetch();

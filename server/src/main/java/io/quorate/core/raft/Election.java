@@ -100,8 +100,8 @@ final class Election {
     }
 
     /**
-     * Treats the leader as dead, so that this node grants votes again and campaigns soon. That does
-     * not happen while a leader lease that this node granted is still valid.
+     * Treats the leader as dead, so that this node grants votes again and campaigns soon. But if
+     * this node has granted a leader lease that is still valid, the leader still counts as alive.
      */
     void campaignSoon(String reason) {
         slackQuarters = 0;
@@ -140,8 +140,9 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. A node whose disk is stalled never does. A learner does only
-     * to end a deadlock: a candidate needs its vote, but has an older log than the learner.
+     * Whether it is time to campaign. A node with a stalled disk never campaigns. A learner
+     * campaigns only to end a deadlock: a candidate needs the learner's vote, but cannot get it
+     * because the learner's log is newer.
      */
     boolean isDue() {
         return !state.isLeader()
@@ -343,8 +344,9 @@ final class Election {
     }
 
     /**
-     * Whether a later term in a message counts. A pre-vote and its grant name a term that no server
-     * has entered yet, and a request for votes against a live leader is ignored (thesis 4.2.3).
+     * Whether a higher term in this message makes this node adopt that term. A pre-vote and its
+     * grant do not, because they name a term that no server has entered yet. Nor does a RequestVote
+     * that is ignored because the leader is alive (thesis 4.2.3).
      */
     boolean updatesTerm(RaftMessage message) {
         return switch (message) {

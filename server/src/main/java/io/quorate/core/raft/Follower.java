@@ -24,8 +24,8 @@ final class Follower {
     private Optional<Acknowledgement> waiting = Optional.empty();
 
     /**
-     * The term and ReadIndex round last acknowledged. Only a newer round gets an extra response
-     * that does not wait for the disk.
+     * The term and ReadIndex round that this follower last acknowledged. When a newer round
+     * arrives, the follower sends one extra response at once, without waiting for the disk.
      */
     private long ackedTerm;
 
@@ -73,9 +73,9 @@ final class Follower {
     }
 
     /**
-     * Responds to an old leader with the current term (Figure 2, receiver rule 1). It does not echo
-     * the ReadIndex round number. The sender may since have become leader of the current term, and
-     * would take the old number as confirming new reads.
+     * Responds to an old leader with the current term (Figure 2, receiver rule 1). The response
+     * omits the ReadIndex round number, because the sender may since have become leader of the
+     * current term. That leader would mistake the old number for a confirmation of its new reads.
      */
     void rejectStaleTerm(NodeId from) {
         state.effects.send(
@@ -84,9 +84,10 @@ final class Follower {
 
     /**
      * Rule 2: "Reply false if log doesn't contain an entry at prevLogIndex whose term matches
-     * prevLogTerm". Committed entries match whatever their term is (Leader Completeness).
+     * prevLogTerm". A committed entry always matches (Leader Completeness), so its term is not
+     * checked.
      *
-     * @return if the entry does not match: the last entry up to which the logs may agree
+     * @return empty on a match; otherwise the last entry up to which the logs may agree
      */
     private Optional<LogId> conflictHint(LogId prev) {
         if (prev.index() <= state.commitIndex()) return Optional.empty();
@@ -160,9 +161,9 @@ final class Follower {
     }
 
     /**
-     * Responds to this iteration's messages once the acknowledged entries are durable. A ReadIndex
-     * round only confirms leadership and need not wait for the disk, so it gets an extra response
-     * at once, with the index that is already durable.
+     * Responds to this event loop iteration's messages once their entries are durable. A heartbeat
+     * for ReadIndex only confirms leadership, and need not wait for the disk. So it gets an extra
+     * response at once, which acknowledges only the entries that are already durable.
      */
     void turnEnds() {
         if (waiting.isEmpty()) return;

@@ -30,8 +30,8 @@ final class JournalRepair {
     }
 
     /**
-     * The lowest term above all terms in which the lost journal records may have held a vote; 0 if
-     * no records were lost.
+     * The first term in which this node has surely not voted, even in the journal records that it
+     * lost; 0 if no records were lost.
      */
     static long firstTerm(Optional<JournalHole> hole) {
         return hole.isPresent() ? hole.get().round() + 1 : 0;

@@ -17,10 +17,10 @@ import java.util.Optional;
  * target server". If that has not succeeded after an election timeout, the leader continues as
  * before.
  *
- * <p>If a leader has accepted an entry and not applied it when it steps down, its caller gets an
- * unknown outcome, and few clients may repeat such a write. So the leader sends TimeoutNow only
- * when everything is applied here. If the leader's disk or store is the problem, it sends it a
- * little later in any case.
+ * <p>A write gets an unknown outcome if the leader steps down before applying it. Few clients can
+ * safely retry such a write. So the leader sends TimeoutNow only after it has applied all its
+ * entries. This wait is short: if the leader's disk or store is stuck, the leader sends TimeoutNow
+ * anyway.
  */
 final class LeadershipTransfer {
 
@@ -36,8 +36,9 @@ final class LeadershipTransfer {
 
         /**
          * Marks TimeoutNow as sent, and extends the transfer's deadline by {@code slackNanos} in
-         * case the target is slow. If the leader resumed writes first, a late campaign would depose
-         * it, and then fail because the target lacks those writes.
+         * case the target is slow. Otherwise the leader could resume writes before the target
+         * campaigns. The target would then depose the leader, but lose the election because it
+         * lacks those writes.
          */
         ActiveTransfer withTimeoutNowSent(long slackNanos) {
             return new ActiveTransfer(
@@ -162,7 +163,10 @@ final class LeadershipTransfer {
         state.effects.add(new Effect.RefuseRequest(request, refusal));
     }
 
-    /** Sends TimeoutNow once the target has the whole log, and pending writes are answered. */
+    /**
+     * Sends TimeoutNow once the target has the whole log. First waits a limited time for this
+     * leader to apply all its entries, so that pending writes get their responses.
+     */
     void sendTimeoutNowWhenDue() {
         if (active.isEmpty() || active.get().isTimeoutNowSent()) return;
         ActiveTransfer now = active.get();

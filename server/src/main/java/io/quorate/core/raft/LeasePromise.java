@@ -1,10 +1,10 @@
 package io.quorate.core.raft;
 
 /**
- * A follower's side of leader leases: the longest time for which this server may have promised to
- * elect nobody. That duration is persisted with term and vote before the first such promise, so the
- * server keeps its promises after a restart, even with other settings. This costs one write for
- * each new setting, and none for each promise.
+ * A follower's side of leader leases. To grant a lease, a follower promises to elect nobody for
+ * some time. This class tracks the longest such time. The time is persisted with the term and vote
+ * before the first promise, so a restarted server keeps its promises even if its settings changed.
+ * This costs one write for each new setting, and none for each promise.
  */
 final class LeasePromise {
 

@@ -57,7 +57,7 @@ final class MembershipHistory {
         return known.size() < before;
     }
 
-    /** Forgets the memberships before the last committed one, which no truncation can restore. */
+    /** Forgets the memberships before the last committed one. No truncation can go back to them. */
     void commit(long index) {
         while (known.size() > 1) {
             Known first = known.removeFirst();
@@ -87,9 +87,9 @@ final class MembershipHistory {
     }
 
     /**
-     * The membership that counts again if the current one is truncated; empty if that cannot
-     * happen. It is committed, whether or not this server knows it, because a change is appended
-     * only when the one before it is committed.
+     * The previous membership, which applies again if the current one is truncated from the log.
+     * Empty if that cannot happen. The previous membership is always committed, even if this server
+     * does not know that yet: a leader appends a change only after the one before it commits.
      */
     Optional<Quorums> previous() {
         if (!isUncommitted()) return Optional.empty();

@@ -18,7 +18,7 @@ final class Progress {
     enum Mode {
         PROBE,
         REPLICATE,
-        /** The follower is getting a snapshot, and until then only heartbeats. */
+        /** The follower needs a snapshot. Until that is installed, it gets only heartbeats. */
         SNAPSHOT
     }
 
@@ -183,8 +183,8 @@ final class Progress {
 
     /**
      * Records that the follower's log is durable and matches up to this index. matchIndex never
-     * falls. Probing ends once all entries of the probe match. Progress also ends a wait for a
-     * snapshot: the follower has installed it or does not need it.
+     * falls. Probing ends once all entries of the probe match. A higher matchIndex also ends a wait
+     * for a snapshot, since the follower has either installed the snapshot or does not need it.
      */
     void matched(long nowNanos, long index) {
         if (index <= matchIndex) return;

@@ -36,7 +36,7 @@ final class ProposalAppender {
             return;
         }
         if (!state.isVoter()) {
-            // This leader is being removed, and might lose commands that it accepted now.
+            // This leader is being removed, so any command that it accepts now might be lost.
             refuse(proposals, new Refusal.NotLeader(Optional.empty()));
             return;
         }
@@ -55,8 +55,8 @@ final class ProposalAppender {
     }
 
     /**
-     * Whether a command fits the limits. If not, it is refused as overload, even if it is too large
-     * to send. That case needs no error of its own, because callers enforce far lower size limits.
+     * Whether a command fits the limits. If not, the command is refused with an overload error. An
+     * oversized command needs no error of its own, because callers enforce far lower size limits.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

@@ -33,7 +33,7 @@ public record RaftConfig(
     public enum ReadLease {
         /** No leader lease: each linearizable read waits until a quorum confirms the leader. */
         OFF,
-        /** Reads need no round of messages while a quorum has promised to elect nobody. */
+        /** Leader lease: reads need no heartbeat round while a quorum has promised not to vote. */
         ON
     }
 
@@ -65,7 +65,7 @@ public record RaftConfig(
             int readsWaitingMax,
             int readRoundsMax) {
 
-        /** Throws {@code IllegalArgumentException} if a bound leaves no room to work. */
+        /** Throws {@code IllegalArgumentException} if a limit is too small for Raft to work. */
         public Bounds {
             require(inflightMessagesMax > 0 && inflightBytesMax > 0, "a window has room");
             require(appendBytesMax > 0 && entryBytesMax > 0, "a message has room");
@@ -76,9 +76,9 @@ public record RaftConfig(
     }
 
     /**
-     * The greatest difference between a member's monotonic clock and the true rate, in percent
-     * either way. Real clocks differ by less than a tenth of a percent. Leases are safe up to this
-     * limit. Reads without leases are safe with any clocks.
+     * The assumed limit on clock drift: how many percent too fast or too slow a member's monotonic
+     * clock may run. Real clocks drift by less than a tenth of a percent. Leases are safe up to
+     * this limit. Reads without leases are safe with any clocks.
      */
     public static final int DRIFT_PERCENT = 5;
 

@@ -256,7 +256,7 @@ public final class RaftEngine implements Engine {
         }
     }
 
-    /** Ignores a removed server's message, but answers a request with the news of the removal. */
+    /** Answers a removed server's request by telling it of its removal. Ignores other messages. */
     private void respondToRemoved(NodeId from, PeerMessage message) {
         boolean isRequest =
                 message instanceof PreVote

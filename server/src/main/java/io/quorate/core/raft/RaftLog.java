@@ -33,7 +33,7 @@ final class RaftLog {
     private LogId base;
     private LogId last;
 
-    /** The entries that are not applied yet, but only on disk. They precede those in memory. */
+    /** The unapplied entries that are only on disk. They precede the entries in memory. */
     private final UnloadedEntries unloaded;
 
     private long durableIndex;
@@ -157,8 +157,8 @@ final class RaftLog {
     }
 
     /**
-     * Deletes the entry at an index and all that follow it (section 5.3). Disk writes still in
-     * flight no longer make those indexes durable.
+     * Deletes the entry at an index and all later entries (section 5.3). If a disk write of a
+     * deleted entry completes later, that entry's index does not count as durable.
      */
     void truncate(long from) {
         InvariantViolation.require(
@@ -290,7 +290,10 @@ final class RaftLog {
         }
     }
 
-    /** Marks entries up to this index as applied. Returns the newly applied bytes in memory. */
+    /**
+     * Marks entries up to this index as applied. Returns the size in memory of the entries that
+     * were not marked before.
+     */
     long applied(long index) {
         long bytes = bytes(appliedIndex + 1, index);
         if (!unloaded.isEmpty()) unloaded.beginAfter(idAt(index));

@@ -108,8 +108,8 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         /**
-         * A successful response makes an earlier one of the same term unnecessary, if its match
-         * index and its heartbeat round are at least as high.
+         * Whether this response makes an earlier one unnecessary. Both must be successes in the
+         * same term, and this one's match index and heartbeat round must be at least as high.
          */
         @Override
         public boolean replaces(PeerMessage earlier) {

@@ -43,9 +43,9 @@ final class RaftState {
     long slackNanos;
 
     /**
-     * Whether this learner has refused its vote to a candidate with an older log. That candidate
-     * still counts this node as a voter, because of an uncommitted membership entry in its log, and
-     * may be unable to win without it. So this learner may campaign to end the deadlock.
+     * Whether this learner has refused its vote to a candidate with an older log. An uncommitted
+     * membership entry makes that candidate count this node as a voter, so the candidate may be
+     * unable to win without this vote. To end the deadlock, this learner may campaign itself.
      */
     boolean blocksElection;
 
@@ -84,8 +84,8 @@ final class RaftState {
             }
         }
         HardState hardState = recovered.hardState();
-        // Raise the term if a crash left the snapshot's term above the stored one, or if corruption
-        // may have lost a vote. This server has not voted in the raised term.
+        // Raise the stored term in two cases: a crash left it below the snapshot's term, or
+        // corruption may have erased a vote. This server has not voted in the raised term.
         long impliedTerm =
                 Math.max(recovered.base().term(), JournalRepair.firstTerm(recovered.hole()));
         boolean isTermImplied = impliedTerm > hardState.round();
@@ -117,7 +117,7 @@ final class RaftState {
         return nowNanos;
     }
 
-    /** When the first heartbeat after a time is due. A node's groups send at the same times. */
+    /** The first heartbeat time after {@code nanos}. All groups of a node share these times. */
     long heartbeatAfter(long nanos) {
         return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }

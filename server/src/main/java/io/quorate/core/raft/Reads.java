@@ -24,7 +24,7 @@ final class Reads {
     private final FollowerReads forwarded;
     private long termStartIndex;
 
-    /** {@code firstContext} seeds the ids of ReadIndex requests; random, and new at each start. */
+    /** {@code firstContext} seeds ReadIndex request ids. Pass a new random value at each start. */
     Reads(RaftState state, Replication replication, LeaderLease lease, long firstContext) {
         this.state = state;
         this.replication = replication;
@@ -74,11 +74,10 @@ final class Reads {
     }
 
     /**
-     * A leadership begins.
+     * Called when this node becomes leader.
      *
-     * @param noOpIndex the index of the term's first entry. "a leader ... must have the latest
-     *     information on which entries are committed ... each leader commit a blank no-op entry
-     *     into the log at the start of its term" (section 8)
+     * @param noOpIndex the index of the no-op entry that begins the term. The leader commits this
+     *     entry to learn which entries are committed, which it must know to serve reads (section 8)
      */
     void begin(long noOpIndex) {
         termStartIndex = noOpIndex;

@@ -34,14 +34,14 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A membership change that waits for the previous membership entry to commit. A change is
-     * normally refused in that case. It waits instead if the entry only records data directory ids.
+     * A membership change that waits for the previous membership entry to commit. A change waits
+     * only if that entry merely records data directory ids. Otherwise the change is refused.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
     /**
-     * The index of this leader's last membership entry whose only change was to record the ids of
-     * members' data directories; 0 if there is none.
+     * The leader sometimes appends a membership entry only to record the ids of members' data
+     * directories. This is the index of its last such entry; 0 if there is none.
      */
     private long recordIndex;
 
@@ -72,8 +72,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Begins a membership change or refuses it. If the uncommitted membership entry only records
-     * the ids of the members' data directories, the change waits for it to commit instead.
+     * Begins a membership change, or refuses it. The change waits instead of being refused if the
+     * uncommitted membership entry merely records the ids of the members' data directories.
      */
     void propose(long request, TargetMembership target) {
         if (isRecording() && deferred.isEmpty())

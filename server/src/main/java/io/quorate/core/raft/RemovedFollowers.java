@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The removed members that still get the log, until they know that their removal is committed and
- * they must not campaign. They count in no quorum. A silent one is dropped after a while.
+ * The removed members to which the leader still sends its log. It does so until they learn that
+ * their removal is committed, so that they do not campaign. They count in no quorum. A member that
+ * stays silent is dropped after a while.
  */
 final class RemovedFollowers {
 

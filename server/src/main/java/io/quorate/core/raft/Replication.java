@@ -155,8 +155,8 @@ final class Replication {
 
     /**
      * The nextIndex to try after a rejection, skipping whole terms (the optimization in section
-     * 5.3). Terms never fall within a log, so the logs can agree only up to the leader's last entry
-     * whose term is at most the one in the follower's hint.
+     * 5.3). The rejection names one of the follower's entries. Terms never decrease along a log, so
+     * the leader skips all of its own entries that have a higher term than that entry.
      */
     private long nextAfterRejection(AppendEntriesReply reply) {
         LogId hint = reply.agreement();
@@ -194,8 +194,9 @@ final class Replication {
     }
 
     /**
-     * Checks whether unacknowledged entries were lost, by sending an empty AppendEntries that the
-     * follower rejects if it lacks them. Simply resending them would burden a slow link or disk.
+     * Checks whether unacknowledged entries were lost. Sends an empty AppendEntries, which the
+     * follower rejects if it lacks the entries. Resending the entries would burden a slow link or
+     * disk.
      */
     private void checkForLoss(Progress follower, long round, long heldByAll) {
         long now = state.nowNanos();
@@ -274,8 +275,8 @@ final class Replication {
     }
 
     /**
-     * A heartbeat's prevLog: the entry at matchIndex if its term is in memory, else the start of
-     * the log, where all logs agree.
+     * The prevLog for a heartbeat: the entry at the follower's matchIndex. If that entry's term is
+     * no longer in memory, uses the start of the log, where all logs agree.
      */
     private LogId knownMatch(Progress follower) {
         long match = follower.matchIndex();

@@ -5,9 +5,9 @@ import io.quorate.core.engine.LogId;
 import java.util.TreeMap;
 
 /**
- * A part of the log that is only on disk, because it is not applied yet and too long for memory.
- * Only the terms of its entries are in memory, which the comparison of logs needs (section 5.3).
- * The entries of a term are contiguous, so this takes one number for each term.
+ * Unapplied log entries that are only on disk, because they are too many for memory. Only their
+ * terms stay in memory, since comparing logs needs the terms (section 5.3). The entries of a term
+ * are contiguous, so one number for each term is enough.
  */
 final class UnloadedEntries {
 
@@ -34,7 +34,7 @@ final class UnloadedEntries {
         lastIndexes.put(id.term(), id.index());
     }
 
-    /** The term of an entry that is only on disk, or of the entry just before those. */
+    /** The term of an entry that is only on disk, or of the entry before the first such entry. */
     long termAt(long index) {
         if (index == before.index()) return before.term();
         for (var last : lastIndexes.entrySet()) {

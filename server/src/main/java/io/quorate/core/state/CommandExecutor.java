@@ -177,8 +177,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Counts the leases that end with this change. A key with a time to live has its own lease,
-     * which ends with the key or with its next put.
+     * Counts the TTL leases that this change ends. Each key with a time to live has its own lease.
+     * That lease ends when the key is deleted or overwritten.
      */
     private int endedTtlLeases() {
         int count = 0;
@@ -209,9 +209,10 @@ final class CommandExecutor {
     }
 
     /**
-     * Expires as many due leases as one log entry may, all under one revision. Of the first lease,
-     * it deletes as many keys as a revoke would. Each later lease either loses all its keys or
-     * waits for the next entry. A lease's keys stay while a transaction locks any of them.
+     * Expires as many due leases as fit in one log entry, all under one revision. The first lease
+     * may be expired in part: it loses as many keys as one revoke would delete. Each later lease
+     * either loses all its keys or waits for the next entry. A lease keeps its keys while a
+     * transaction locks any of them.
      */
     void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
         if (entryRules == ApplyRules.OF_VERSION_1) {
@@ -249,9 +250,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Whether a two-phase commit may lock this key. It is checked only in the trial run that
-     * decides this group's vote. A key whose lease has expired is refused: locks delay the key's
-     * removal, so overlapping transactions could keep it alive forever.
+     * Whether a two-phase commit may lock this key. Only the dry run that decides this group's vote
+     * checks this. A key whose lease has expired may not be locked. Locks delay the removal of such
+     * a key, so overlapping transactions could otherwise keep it alive forever.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;
@@ -276,8 +277,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Removes keys of a lease, and returns how many of them clients could see. If keys remain, the
-     * lease is kept but marked as ended.
+     * Removes keys of a lease, and returns their number, without those in deleted keyspaces. If the
+     * lease has more keys, it is kept but marked as ended.
      */
     private long deleteLeaseKeys(long lease, Attached keys) {
         long count = 0;
@@ -441,9 +442,9 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        // Do not check that the keyspace exists once this group has voted yes in two-phase commit.
-        // The vote must hold, and a keyspace in which the transaction found no keys may have been
-        // deleted since.
+        // Do not check that the keyspace exists once this group has voted yes in two-phase commit,
+        // because the vote is binding. The keyspace may indeed be gone: it can be deleted after the
+        // vote if the transaction found no keys in it.
         if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;
@@ -463,8 +464,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Passes a key to the visitor, unless the log entry has used up its read budget or may not lock
-     * the key. Returns whether to continue the scan.
+     * Passes a key to the visitor, unless the log entry being applied has read too many bytes or
+     * may not lock the key. Returns whether to continue the scan.
      */
     private boolean offer(Bytes row, VersionRow live, EntryChanges.Visitor visitor) {
         return budget.countRead(live.size()) && mayLock(live) && visitor.visit(row, live);

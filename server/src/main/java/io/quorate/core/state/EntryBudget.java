@@ -10,8 +10,8 @@ import io.quorate.core.state.row.VersionRow;
 import java.util.Optional;
 
 /**
- * Limits the work and memory of one log entry, identically on all replicas. While applying an
- * entry, the event loop does nothing else, and holds all that the entry deletes and reads.
+ * Limits the work and memory of one log entry, identically on all replicas. An entry blocks the
+ * event loop while it is applied, and all rows that it reads or deletes stay in memory.
  */
 final class EntryBudget {
 
@@ -44,14 +44,15 @@ final class EntryBudget {
         rejection = Optional.empty();
     }
 
-    /** Lowers the number of keys that the entry may read, counting those already read. */
+    /** Lowers the entry's limit on keys read. Keys already read count toward the new limit. */
     void limitKeys(int ofKeys) {
         keysMax = ofKeys;
     }
 
     /**
-     * Counts overwritten and deleted values against a separate, higher size limit. Values that the
-     * command returns to the client still count against the normal limit too.
+     * From now on, counts the bytes of overwritten and deleted values against a separate, higher
+     * limit. If the command returns such a value to the client, the value also counts against the
+     * log entry's normal limit.
      */
     void countEndedApart() {
         endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;
@@ -83,8 +84,8 @@ final class EntryBudget {
     }
 
     /**
-     * Charges the log entry for a key version that it reads only to compare, count or skip it.
-     * Returns whether the entry may continue to be applied.
+     * Counts a key version toward the log entry's limit on bytes read. This is for versions that
+     * are only compared, counted or skipped. Returns whether applying the entry may continue.
      */
     boolean countRead(int size) {
         readBytes += size;
@@ -94,9 +95,9 @@ final class EntryBudget {
     }
 
     /**
-     * Counts a version of a key that the log entry holds in memory, to replace or return it. The
-     * first version may have any size, so that a single change is always possible. Returns whether
-     * the entry is still within its limits.
+     * Adds one version of a key to the bytes that the current log entry holds in memory. The entry
+     * holds the versions that it replaces or returns. The first version may have any size, so that
+     * a single change is always possible. Returns whether the entry is still within its limits.
      */
     boolean countHeld(int size) {
         bytes += size;
@@ -106,7 +107,7 @@ final class EntryBudget {
         return rejection.isEmpty();
     }
 
-    /** Counts one more version that the entry supersedes. Returns whether it may continue. */
+    /** Counts a version that the log entry overwrites or deletes. False if a limit is exceeded. */
     boolean countEnded(int size, Previous previous) {
         if (endedBytesMax == 0) return countHeld(size);
         endedBytes += size;

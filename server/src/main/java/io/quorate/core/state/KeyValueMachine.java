@@ -107,7 +107,7 @@ public final class KeyValueMachine {
     private RangeCounts counts;
     private BulkDeletion.Tables ofDeletions;
 
-    /** The bulk delete in progress, if any: the next entry to apply, which takes several steps. */
+    /** The bulk delete in progress, if any. It is one log entry that is applied in many steps. */
     private Optional<BulkDeletion> deletion = Optional.empty();
 
     /** All tables, in the order of writing. The digest is last, since it covers the others. */
@@ -195,8 +195,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Turns the state into that of the new cluster with this id, in the next {@link RestoreEpoch}.
-     * Returns false if the store cannot accept the write now; the epoch has then not begun.
+     * Adopts a restored state for the new cluster with this id, by beginning a {@link
+     * RestoreEpoch}. Returns false, and begins no epoch, if the store cannot accept the write now.
      */
     public boolean beginEpoch(long clusterId) {
         boolean isBegun = new RestoreEpoch(store, clusterId).begin();
@@ -441,8 +441,9 @@ public final class KeyValueMachine {
 
     /**
      * Called when a group is down to one member. After a forced recovery, that member may have lost
-     * log entries that other groups have already acted on. So this marks the group's copy of the
-     * permissions as outdated, and skips transaction numbers that the lost entries may have used.
+     * log entries that other groups have already acted on. So this method marks the group's copy of
+     * the permissions as outdated. It also skips the transaction numbers that the lost entries may
+     * have used.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
@@ -450,9 +451,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the cluster version. If this enables cross-group transactions and only one member is
-     * left, it also skips a range of transaction numbers. The lost members may have raised the
-     * version earlier, and used those numbers.
+     * Raises the cluster version. If this enables cross-group transactions and all other members
+     * were removed, it also skips a range of transaction numbers. The removed members may have
+     * raised the version without this one, and already used those numbers.
      */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =
@@ -513,9 +514,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Makes the revision jump to the next power of two at or above the requested one; rounding up
-     * keeps jumps rare. Also ends the apply batch, so that this jump is in the store before a later
-     * jump reads the list of jumps.
+     * Makes the revision jump to the next power of two at or above the requested revision. Rounding
+     * up keeps jumps rare. Also ends the apply batch, because a later jump reads the list of jumps
+     * from the store and must find this one there.
      */
     private Outcome skipTo(long revision) {
         long last = pending.revision();

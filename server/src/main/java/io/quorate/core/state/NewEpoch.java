@@ -39,9 +39,10 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final int FAILOVER_KEYSPACES_JUMP = RESTORE_KEYSPACES_JUMP / 10;
 
     /**
-     * A new epoch advances the revision by one of this many possible amounts. So two restores of
-     * one backup, or two promoted sites, are unlikely to use the same revisions. The number is
-     * small enough that revisions stay exact as JSON numbers after a thousand restores.
+     * A new epoch makes the revision jump ahead. This is the number of different jump sizes.
+     * Varying the size makes it unlikely that two restores of one backup, or two promoted sites,
+     * use the same revisions. The number is small enough that revisions stay exact as JSON numbers
+     * after a thousand restores.
      */
     public static final int DISTANCES = 100;
 
@@ -62,7 +63,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
      * @param members the promoted site's members, or the one member left after a majority was lost
      */
     static NewEpoch ofFailover(long ended, Members members) {
-        // If this group missed earlier failovers, also skip the revision numbers used after those.
+        // Each failover makes revisions jump. Add one maximum jump per failover this group missed.
         long missed = (members.epoch() - ended - 1) * FAILOVER_JUMP_MAX;
         int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
         long spread = distance * (FAILOVER_JUMP_MAX - FAILOVER_JUMP_MIN) / DISTANCES;
@@ -70,7 +71,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
                 members.epoch(), missed + FAILOVER_JUMP_MIN + spread, FAILOVER_KEYSPACES_JUMP);
     }
 
-    /** Stores the new epoch, and the range of revisions that it skips and that cannot be read. */
+    /** Stores the new epoch and the range of skipped revisions, which can never be read. */
     void write(long lastRevision, Store store, IncrementalDigest digest, StoreBatch batch) {
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(number));
         batch.put(

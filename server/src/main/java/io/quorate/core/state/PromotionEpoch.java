@@ -16,9 +16,9 @@ import io.quorate.core.store.StoreBatch;
 import java.util.Optional;
 
 /**
- * Begins a {@link NewEpoch} when applying the membership entry written by a standby site's
- * promotion or by recovery from a lost majority. That entry is applied in a batch of its own, and
- * then the state is reloaded from the store.
+ * Begins a {@link NewEpoch} after a standby site's promotion or a recovery from a lost majority.
+ * Both write a membership entry, and the epoch begins when that entry is applied. The entry gets a
+ * batch of its own, and then the state is reloaded from the store.
  */
 record PromotionEpoch(
         Store store,
@@ -56,8 +56,8 @@ record PromotionEpoch(
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
         directory.update(it -> it.inNextEpoch(members, epoch));
-        // Only a site promotion recreates quorum keyspaces that lost all replicas. After recovery
-        // from a lost majority, the operator must do that.
+        // A site promotion recreates the quorum keyspaces that lost all their replicas. Recovery
+        // from a lost majority does not, and leaves that to the operator.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
             directory.update(it -> it.withoutLostRings(members));
     }

@@ -66,7 +66,7 @@ final class RestoreEpoch {
         return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
     }
 
-    /** Removes the history rows of a {@link BulkDeletion} that the backup caught unfinished. */
+    /** Removes history rows left by a {@link BulkDeletion} that was unfinished at backup time. */
     private boolean removeUnfinishedHistory() {
         long revision = RowLayout.Applied.of(store).revision() + 1;
         ChangeId first = ChangeId.first(revision);

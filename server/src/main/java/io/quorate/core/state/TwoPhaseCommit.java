@@ -111,9 +111,9 @@ record TwoPhaseCommit(
             txns.finish(id, prepared.writers(), done.revision(), done.results());
         } else if (!txns.hasReleased(id)
                 && part.filter(PartState.Finished.class::isInstance).isEmpty()) {
-            // A forced recovery from a lost majority has lost this group's vote and prepared
-            // operations. Report this group's part of the transaction as finished anyway, or the
-            // coordinator waits forever.
+            // This group's vote and prepared operations were lost in a forced recovery, after a
+            // majority failed. Report this group's part of the transaction as finished anyway.
+            // Otherwise the coordinator would wait forever.
             txns.finish(id, List.of(), PartState.Finished.LOST, List.of());
         }
     }

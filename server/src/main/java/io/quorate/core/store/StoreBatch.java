@@ -14,7 +14,7 @@ public interface StoreBatch {
         put(family, key, value, Bytes.EMPTY, Bytes.EMPTY);
     }
 
-    /** Sets a row to a value in several parts, so that the caller need not join them. */
+    /** Sets a row to the concatenation of three parts, so that the caller need not join them. */
     void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third);
 
     /** Sets a row, or removes it if the value is empty. */

@@ -30,9 +30,9 @@ public interface StoreCursor extends AutoCloseable {
     void seek(Bytes key);
 
     /**
-     * About how many removed or replaced rows the cursor has skipped since its creation. They
-     * determine how long the search for the next row takes. Only the thread that created the cursor
-     * may ask. A store that cannot tell returns 0.
+     * About how many removed or replaced rows the cursor has skipped since its creation. Skipped
+     * rows slow down the search for the next row. Only the thread that created the cursor may call
+     * this. A store that cannot tell returns 0.
      */
     default long skipped() {
         return 0;

@@ -39,8 +39,8 @@ public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers
     }
 
     /**
-     * Merges two updates about a member. The one with the later incarnation wins. If the
-     * incarnations are equal, their lists of members that suspect it are combined.
+     * Merges two updates about a member. The update with the later incarnation wins. If the
+     * incarnations are equal, the result lists the accusers from both updates.
      */
     MemberUpdate merge(MemberUpdate other) {
         if (other.isLaterThan(this)) return other;

@@ -53,9 +53,9 @@ final class MessageSender {
     }
 
     /**
-     * Sends a message with piggybacked gossip. Two updates are always included: any suspicion of
-     * the receiver, so that it can refute it (Lifeguard, IV.C), and in an indirect probe, the
-     * probed member's state.
+     * Sends a message with piggybacked gossip. If the receiver is suspected, the message always
+     * says so, to let the receiver refute the suspicion (Lifeguard, IV.C). In an indirect probe,
+     * the message also carries the probed member's state.
      */
     void send(NodeId to, Kind kind, Probe probe, SwimTransport transport) {
         var updates = new ArrayList<MemberUpdate>();

@@ -12,8 +12,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The other members, in the random order in which this one probes them (SWIM, 4.3). The paper
- * reshuffles each round; keeping the order halves the longest gap between a member's probes.
+ * The other members, in the random order in which this member probes them (SWIM, 4.3). Unlike in
+ * the paper, the order is not reshuffled after each round. This halves the longest gap between two
+ * probes of the same member.
  */
 final class ProbeOrder {
 

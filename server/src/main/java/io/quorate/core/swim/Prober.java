@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Probes one member per period (SWIM, 3.1). With no ack by half the period, it retries over the
- * peer connection and through other members. With none by the end, it suspects the member.
+ * Probes one member per period (SWIM, 3.1). If no ack arrives within half the period, the prober
+ * retries over the peer connection and through other members. If no ack arrives within the whole
+ * period, the prober suspects the member.
  */
 final class Prober {
 
@@ -24,8 +25,8 @@ final class Prober {
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
-     * A probe without an ack so far. {@code update} is the target's state when the probe began. A
-     * missed probe accuses only that incarnation.
+     * A probe without an ack so far. {@code update} is the target's state when the probe began. If
+     * the probe fails, only the target's incarnation in {@code update} is suspected.
      */
     private record PendingProbe(Probe probe, MemberState target, MemberUpdate update) {}
 

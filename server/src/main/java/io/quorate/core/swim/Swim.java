@@ -118,8 +118,8 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
     }
 
     /**
-     * After refuting a suspicion of this member, pings the message's sender at once to tell it. If
-     * that message was a ping, its ack carries the refutation instead.
+     * Called after this member has refuted a message that suspects it. Pings the sender at once to
+     * deliver the refutation. If the message was itself a ping, the ack delivers the refutation.
      */
     private void refuted(SwimMessage accusing) {
         refutations++;

@@ -37,7 +37,7 @@ final class SwimTiming {
         return periodNanos * (healthScore + 1);
     }
 
-    /** The grace period before a never-seen member is suspected: connecting takes time. */
+    /** How long a member that was never heard from may take to connect before it is suspected. */
     long graceNanos() {
         return GRACE_PERIODS * periodNanos;
     }

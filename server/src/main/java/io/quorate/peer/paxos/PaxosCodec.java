@@ -40,7 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Encodes and decodes Paxos messages. Rejects malformed ones; the engine checks their numbers. */
+/** Encodes and decodes Paxos messages. Rejects malformed ones; the engine checks value ranges. */
 public final class PaxosCodec {
 
     /** The longest list in a message: more than any node sends, yet small enough for memory. */

@@ -213,7 +213,7 @@ public final class RaftCodec {
                 nonNegative("promise_nanos", body.getPromiseNanos()));
     }
 
-    /** Decodes the id of a candidate's last log entry, whose term must be below the candidate's. */
+    /** Decodes a candidate's last log id. That entry's term must be below the candidate's term. */
     private static LogId lastLog(long term, long lastLogTerm, long lastLogIndex)
             throws MalformedMessage {
         LogId last = logId("last_log", lastLogTerm, lastLogIndex);

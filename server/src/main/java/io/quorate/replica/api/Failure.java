@@ -12,7 +12,7 @@ public sealed interface Failure {
     /** This node is not the leader. The leader is given if this node knows it. */
     record NotLeader(Optional<NodeId> leader) implements Failure {}
 
-    /** A bounded queue is full. {@code AdmissionControl} refuses most such requests. */
+    /** A bounded queue is full. Most of these refusals come from {@code AdmissionControl}. */
     record Overloaded(String queue) implements Failure {
 
         /** New cross-group transactions are refused while a backup takes its snapshots. */
@@ -88,7 +88,7 @@ public sealed interface Failure {
     /** The session token is from another epoch; a restore or site promotion starts a new one. */
     record OtherEpoch(Floor floor, Floor here) implements SessionFailure {}
 
-    /** The session's minimum revision is higher than any that existed when the read arrived. */
+    /** The read's session token requires a revision that did not exist when the read arrived. */
     record FutureFloor(Floor floor, Floor here) implements SessionFailure {}
 
     /** A failure specific to membership changes and leadership transfers. */

@@ -65,7 +65,7 @@ public interface GroupReplica {
     /** Refuses a request because the node's limit of requests in flight is reached. */
     void refuse(ReplicaInput.Request request);
 
-    /** Tells the replica that the process had a long pause. The event loop then runs it at once. */
+    /** Reports a long process pause. The event loop runs the replica right after this call. */
     default void wasPaused() {}
 
     /** The last term or round in which the replica campaigned after a timeout; 0 if none. */

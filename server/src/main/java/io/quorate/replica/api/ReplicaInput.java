@@ -109,8 +109,8 @@ public sealed interface ReplicaInput {
     record Drain() implements ReplicaInput {}
 
     /**
-     * All members have confirmed that this node has not lost an earlier data directory. A new group
-     * may now hold its first election at once.
+     * All members have confirmed that this node did not lose its disk: none knew it with another
+     * data directory. A new group may now hold its first election at once.
      */
     record Accepted() implements ForGroup {}
 
@@ -153,7 +153,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A two-phase commit step. Never refused on overload, as locks are held until it is done. */
+    /** A two-phase commit step. Accepted even under overload, since locks wait for it to finish. */
     record TxnStep(Write write) implements ForGroup {}
 
     record Change(MembershipChange change, ChangeCallback callback) implements Request, ForGroup {}
@@ -199,8 +199,9 @@ public sealed interface ReplicaInput {
             implements ReadRequest {}
 
     /**
-     * A read of this node's current state, as soon as the node knows that the state includes every
-     * write acknowledged at least {@code stalenessNanosMax} before the read arrived.
+     * A bounded-staleness read of this node's state. The state must include every write that was
+     * acknowledged at least {@code stalenessNanosMax} before the read arrived. The read waits until
+     * the node knows that this holds.
      */
     record ReadBounded(long stalenessNanosMax, ReadCallback callback) implements ReadRequest {}
 

@@ -44,11 +44,15 @@ public interface WriteCallback {
 
     /**
      * The leader that appended the write has stepped down. The write may still commit or be
-     * overwritten; until then, the caller must not propose any write that must follow it.
+     * overwritten. Until the outcome is known, the caller must not propose a write that has to
+     * follow this one.
      */
     default void leadershipEnded() {}
 
-    /** Writes with equal ordering keys enter the log in order, even if one waits for a lock. */
+    /**
+     * The write's ordering token. Writes with equal tokens enter the log in the order of their
+     * arrival, even if one of them has to wait for a lock.
+     */
     default Object order() {
         return this;
     }

@@ -49,7 +49,7 @@ public final class CorruptionChecker implements Timed {
         /** Requests from a member a snapshot that ends after the last entry applied here. */
         void requestState(NodeId member);
 
-        /** The index of the snapshot from which the state at startup was installed; 0 if none. */
+        /** The log index of the snapshot that the state at startup came from; 0 if none. */
         long initialSnapshotIndex();
 
         boolean isReceiving();
@@ -141,9 +141,9 @@ public final class CorruptionChecker implements Timed {
         this.confirmThrottle = new Throttle(limits.periodNanos());
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
-        // Act on a stored corruption verdict only if it came with the last applied entry. A replica
-        // that is found corrupt stops applying, so later entries mean that a healthy member's
-        // snapshot has replaced the state.
+        // Act on the stored result of a corruption check only if the last applied entry produced
+        // it. A corrupt replica stops applying entries. So if later entries were applied, a healthy
+        // member's snapshot has already replaced the state.
         if (state.isJustCompared()) applyVerdict();
     }
 
@@ -164,7 +164,7 @@ public final class CorruptionChecker implements Timed {
         return rows == RowStatus.SUSPECT || rows == RowStatus.CORRUPT;
     }
 
-    /** Whether this node's corrupt state awaits a snapshot. No entries are applied to it. */
+    /** Whether the state is corrupt, and applies no entries until a snapshot replaces it. */
     public boolean awaitsReplacement() {
         return !majority.isEmpty();
     }
@@ -280,8 +280,8 @@ public final class CorruptionChecker implements Timed {
     }
 
     /**
-     * Called for each applied command, and acts only on one that compares the members' digests.
-     * Such a command is always the last of its apply batch.
+     * Called for each applied command. Acts only on a command that compares the members' state
+     * hashes. Such a command is always the last of its apply batch.
      */
     public void applied(long index, Bytes command) {
         if (!CommandCodec.comparesDigests(command)) return;
@@ -298,10 +298,10 @@ public final class CorruptionChecker implements Timed {
 
     /**
      * Acts on a comparison of state digests that found this node corrupt. If a majority has another
-     * digest, this node must copy that majority's state. Otherwise the cause is this node's own
-     * report of corrupt rows, perhaps from before a restart. The node then stays suspect until a
-     * scrub has read the rows. A comparison from before the last snapshot install is about the
-     * replaced state, and is ignored.
+     * digest, this node must copy that majority's state. If there is no such majority, this node
+     * has itself reported corrupt rows, perhaps before a restart. The node then stays suspect until
+     * a scrub has checked the rows. A comparison from before the last snapshot install is ignored,
+     * because it describes the replaced state.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))

@@ -10,8 +10,8 @@ import io.quorate.core.engine.PeerMessage;
 public record DigestMessage(long index, Result claim) implements PeerMessage {
 
     /**
-     * Asks the leader to start a comparison of all members' digests. The digest that this request
-     * carries takes no part in that comparison.
+     * Asks the leader to start a comparison of all members' digests. Like every message of this
+     * type, the request carries a digest, but the leader ignores that digest.
      */
     static DigestMessage comparisonRequest(Result claim) {
         return new DigestMessage(0, claim);

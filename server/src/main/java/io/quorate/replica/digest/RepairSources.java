@@ -26,15 +26,16 @@ final class RepairSources {
     }
 
     /**
-     * Whether a member's snapshot may replace the corrupt state. A leader that was once accepted in
-     * place of the majority stays accepted, because sending its snapshot may outlast its term.
+     * Whether a member's snapshot may replace the corrupt state. Normally the member must be in
+     * {@code majority}. If all those members were removed, the leader is accepted instead. That
+     * leader stays accepted after its term ends, because its snapshot may still be on the way.
      */
     boolean accepts(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);
         return majority.contains(member) || substitutes.contains(member);
     }
 
-    /** The next member to ask for a snapshot. Those with the majority's digest take turns. */
+    /** The next member to ask for a snapshot. Members with the majority's state hash take turns. */
     NodeId next(SortedSet<NodeId> majority) {
         NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
         lastRequested = Optional.of(next);

@@ -50,7 +50,7 @@ public final class Scrubber implements Timed {
     private boolean isPaused;
     private long endedNanos;
 
-    /** {@code scans} limits the node's concurrent scrubs. {@code ended} gets each result. */
+    /** {@code scans} limits how many scrubs run at once. {@code ended} receives each result. */
     Scrubber(
             KeyValueMachine state,
             ScrubReads port,

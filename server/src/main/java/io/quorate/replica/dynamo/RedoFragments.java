@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class RedoFragments {
 
-    /** A fragment's first byte: first, middle or last fragment. Whole records use other values. */
+    /** The first byte marks a fragment as first, middle or last. Whole records use other bytes. */
     private static final int FIRST = 0x7D;
 
     private static final int MIDDLE = 0x7E;
@@ -45,7 +45,7 @@ public final class RedoFragments {
         open.add(content(fragment));
     }
 
-    /** Joins the buffered fragments and this last one. Returns an unsplit redo record as it is. */
+    /** Joins the buffered fragments with this last one. An unsplit record is returned unchanged. */
     public Bytes completedBy(Bytes payload) {
         if (payload.at(0) != LAST) return payload;
         var redo = new RowWriter(open.stream().mapToInt(Bytes::size).sum() + payload.size());

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 
 /**
  * Flushes a quorum keyspace's store, and releases the journal entries that the flush covers. Unlike
- * a Raft log, none are kept for lagging members, because other members never read them.
+ * in Raft, no entries are kept for lagging members: no other member ever reads them.
  */
 final class RingFlusher implements Timed {
 

@@ -10,8 +10,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * The client calls and peer messages that wait for a ring's state machine. Each turn handles them
- * only until it has read a limited amount of rows, so that other groups do not starve.
+ * The client calls and peer messages that wait for a ring's state machine. Each event loop
+ * iteration stops handling them once it has read a limited amount of row data, so that other groups
+ * do not starve.
  */
 final class RingInbox {
 

@@ -126,7 +126,7 @@ final class RingLog {
         entries.reversed().forEach(unapplied::addFirst);
     }
 
-    /** Applies fsynced entries. Runs the callback for each change, except for replayed ones. */
+    /** Applies fsynced entries. Calls back for each change, except those replayed at startup. */
     void apply(Runnable onApplied) {
         for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
             long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
@@ -149,8 +149,8 @@ final class RingLog {
 
     /**
      * Applies a log entry; returns false if the store is stalled. A large redo record is split over
-     * several entries. If a crash lost some of them, the others change no rows. They still advance
-     * the applied index, so that the journal can release them.
+     * several entries. If a crash lost some of those entries, the surviving entries change no rows.
+     * The applied index still advances past them, so that the journal can release them.
      */
     private boolean tryApply(Entry entry) {
         Bytes payload = entry.payload();

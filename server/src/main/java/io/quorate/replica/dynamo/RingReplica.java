@@ -113,8 +113,9 @@ public final class RingReplica implements GroupReplica {
     public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
         if (machine.isEmpty()) recover();
-        // Read the clock before checking for a process pause. Otherwise a pause between the two
-        // would go unnoticed, and writes would get timestamps from after it.
+        // Read the clock first, then check for a process pause. In the other order, a pause between
+        // the two steps would go unnoticed, and writes that arrived before the pause would get
+        // timestamps from after it.
         ClockReading time = ports.clock().get();
         long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
         step(new RingInput.TurnBegins(time, waitedNanos));

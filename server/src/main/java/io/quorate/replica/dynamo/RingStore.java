@@ -61,7 +61,7 @@ public final class RingStore implements RowStore {
         this(store, limits, Optional.empty());
     }
 
-    /** Creates a reader. If it has a cache, each write batch must be passed to {@link #written}. */
+    /** Wraps a store. If a cache is given, pass every write batch to {@link #written}. */
     RingStore(Store store, RingLimits limits, Optional<LatestCache> cache) {
         this.store = store;
         this.limits = limits;

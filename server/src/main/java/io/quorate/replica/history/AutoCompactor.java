@@ -58,9 +58,9 @@ public final class AutoCompactor {
     }
 
     /**
-     * Returns the command that compacts history by age, if one is due. That command also records
-     * the time of the current revision, to tell its age later. So it is due when history has
-     * expired, and also when new revisions have no recorded time.
+     * Returns the command that compacts history by age, if one is due. The command also records the
+     * time of the current revision, so that the revision's age is known later. It is therefore due
+     * in two cases: history has expired, or new revisions have no recorded time.
      */
     private Optional<Command> byAge(long nanos, long now) {
         RevisionTimeMarks marks = state.historyMarks();

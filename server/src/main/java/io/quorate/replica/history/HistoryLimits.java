@@ -3,10 +3,10 @@ package io.quorate.replica.history;
 /**
  * How much history to keep, and how fast to purge the rest.
  *
- * @param pageRows the changes per batch, which bounds the batch's time on the event loop
+ * @param pageRows how many changes one batch purges; this bounds its time on the event loop
  * @param pageNanos the least time between two batches
- * @param rangeRows the changes per range delete, whose disk space is freed together. After a crash,
- *     up to this many are visited again
+ * @param rangeRows how many changes one range delete covers. Their disk space is freed together.
+ *     After a crash, the purge processes up to this many changes again
  */
 public record HistoryLimits(
         HistoryRetention retention, int pageRows, long pageNanos, int rangeRows) {

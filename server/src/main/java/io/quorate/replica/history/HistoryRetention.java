@@ -9,6 +9,9 @@ public sealed interface HistoryRetention {
     /** Keep this many revisions (at least 1) before the newest one. */
     record ByRevisions(long revisions) implements HistoryRetention {}
 
-    /** Keep history younger than this, by the replicated clock, which stops without a leader. */
+    /**
+     * Keep history younger than this. Age is measured by the replicated clock, which stops while
+     * there is no leader.
+     */
     record ByAge(long nanos) implements HistoryRetention {}
 }

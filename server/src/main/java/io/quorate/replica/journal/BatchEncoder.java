@@ -102,8 +102,8 @@ final class BatchEncoder {
     }
 
     /**
-     * Writes a commit index. So that earlier releases can read it, it is an extra field of a
-     * compaction point record. That record compacts up to index 0, and so drops no entry.
+     * Writes a commit index as an extra field of a compaction point record, so that earlier
+     * releases can still read the journal. The record compacts up to index 0, so it drops no entry.
      */
     void committed(GroupId group, long index) {
         header(group, JournalFormat.COMPACTION_POINT, JournalFormat.COMMITTED_BODY_BYTES);

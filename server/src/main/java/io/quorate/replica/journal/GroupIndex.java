@@ -46,7 +46,7 @@ final class GroupIndex {
 
     private OptionalLong learned = OptionalLong.empty();
 
-    /** Multi-Paxos: by index, the rounds of re-accepted entries that are not known to be chosen. */
+    /** Multi-Paxos: maps index to ballot round, for re-accepted entries not known to be chosen. */
     private final TreeMap<Long, Long> rounds = new TreeMap<>();
 
     /** The newest extent (indexed run of entries), if the next entry may still be added to it. */
@@ -93,7 +93,7 @@ final class GroupIndex {
         return extents.size();
     }
 
-    /** The highest held index in each segment, by the segment's number. */
+    /** Maps each journal segment's number to this group's highest log index in that segment. */
     Map<Long, Long> lastIndexesBySegment() {
         var indexes = new TreeMap<Long, Long>();
         for (Extent extent : extents.values()) indexes.put(extent.segment.number, extent.last);

@@ -96,9 +96,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Registers the groups that the node hosts, and removes deleted ones. Call it before {@link
-     * #recovered}, so that a loss of batches is reported to every group, even one with no records
-     * left.
+     * Registers the groups that the node hosts, and removes deleted ones. Call this before {@link
+     * #recovered}. Then, if the journal has lost batches, every group learns of the loss, even a
+     * group with no records left.
      *
      * @param roster the node's stored list of groups
      * @throws JournalCorruptException if the journal has a group that is newer than that list
@@ -107,7 +107,7 @@ public final class Journal implements AutoCloseable {
         groups.registerGroups(roster);
     }
 
-    /** Fails if the journal has lost records. For a node that no other member could repair. */
+    /** Fails if the journal has lost records. Called if no other member could send them again. */
     public void requireNoHole() throws JournalCorruptException {
         if (!groups.isComplete()) throw JournalCorruptException.beyondRepair(holes);
     }
@@ -115,10 +115,12 @@ public final class Journal implements AutoCloseable {
     /**
      * Returns the state with which a group's consensus engine restarts.
      *
-     * <p>Once all groups are recovered, a new journal gets its first record. So if a later start
-     * finds an empty journal beside a non-empty state machine, data was lost. If the journal has
-     * lost batches in the middle, this method starts a new segment, which continues from the last
-     * batch before the loss.
+     * <p>If the journal is new, this method writes a first record after all groups are recovered. A
+     * later start that finds an empty journal but a non-empty state machine then knows that data
+     * was lost.
+     *
+     * <p>If batches in the middle of the journal are lost, this method starts a new segment. That
+     * segment continues from the last batch before the loss.
      *
      * @param base the last entry that the group's state machine has durably applied
      * @throws JournalCorruptException if entries above the base may be missing
@@ -187,9 +189,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Checks that these records truncate no entries that the replica has applied and allowed the
-     * journal to delete. Call it when the records arrive, not when they are written. While they
-     * wait for disk space, the replica may apply more entries, and the check would then fail
+     * Checks that these records truncate no applied entries that the replica has already released
+     * for deletion. Call it when the records arrive, not when they are written. While the records
+     * wait for disk space, the replica may apply more entries, and a later check would fail
      * wrongly.
      */
     public void requireMayTruncate(GroupId group, List<JournalRecord> records) {

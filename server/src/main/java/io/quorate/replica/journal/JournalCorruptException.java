@@ -58,7 +58,7 @@ public final class JournalCorruptException extends Exception {
                 found, expected);
     }
 
-    /** The log lacks the entries between the last durably applied one and its own first entry. */
+    /** Entries are missing between the last durably applied entry and the log's first entry. */
     static JournalCorruptException gapAfterState(GroupId group, long released, LogId base) {
         return because(
                 "group %s begins after entry %s, but its state machine has durably applied only"

@@ -60,8 +60,9 @@ final class JournalFormat {
     static final int BATCH_CRC = 28;
 
     /**
-     * The offset in a batch header of the highest term or ballot round that any group has promised.
-     * If earlier batches are lost, that still bounds the rounds in which the node may have voted.
+     * The offset of a batch header's field: the highest term or ballot round that any group has
+     * promised. If earlier batches are lost, the field still shows the highest round in which this
+     * node may have voted.
      */
     static final int BATCH_ROUND = 32;
 
@@ -88,9 +89,9 @@ final class JournalFormat {
     static final int RECORD_ENTRY_KIND = 5;
 
     /**
-     * The offset of a two-byte field in a promise record's header. It holds how long the node may
-     * have promised a leader not to vote (a leader lease), in tenths of a second, plus one. Earlier
-     * releases write 0 and ignore the field.
+     * The offset of a two-byte field in a promise record's header. The field holds the duration of
+     * a leader lease: how long the node may have promised not to vote. Its value is that duration
+     * in tenths of a second, plus one. Earlier releases write 0 and ignore the field.
      */
     static final int RECORD_QUIET = 6;
 
@@ -119,11 +120,11 @@ final class JournalFormat {
     static final byte REBASE = 6;
 
     /**
-     * A record that the groups' logs continue after journal batches were lost. Body: the sequence
-     * number of the last batch before the loss (8), and the highest term or ballot that the lost
-     * batches may have promised (8). Its group field is 0. Log records between that batch and this
-     * record are ignored. The record is in a segment's first batch, so that the segment's later
-     * batches are never read without it.
+     * A record that says that the groups' logs continue after journal batches were lost. Its body
+     * has two 8-byte fields: the sequence number of the last batch before the loss, and the highest
+     * term or ballot that the lost batches may have promised. Its group field is 0. Log records
+     * between that last batch and this record are ignored. This record is in a segment's first
+     * batch, so that the segment's later batches are never read without it.
      */
     static final byte RESUMED = 7;
 
@@ -177,8 +178,9 @@ final class JournalFormat {
     }
 
     /**
-     * Encodes the {@link #RECORD_QUIET} field, rounding up. It says how long the node may have
-     * promised a leader not to vote for another (a leader lease).
+     * Encodes the {@link #RECORD_QUIET} field, rounding up. The field holds the length of the
+     * leader leases that this node may have granted. During such a lease, the node votes for no
+     * other leader.
      *
      * @param quietNanos at most an hour and a half
      */

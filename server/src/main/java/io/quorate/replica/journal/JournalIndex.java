@@ -20,9 +20,9 @@ import java.util.TreeSet;
  * The journal's in-memory index of all groups, built from the batches on disk. The same code
  * indexes new and replayed batches, so a restart rebuilds the same state.
  *
- * <p>If batches are lost (a hole), later ones may depend on them. So replay leaves the logs as they
- * were before the hole, as after a crash at that point. It takes only the terms and votes from
- * later batches, until a RESUMED record says that the logs continue.
+ * <p>If batches are lost (a hole), later batches may depend on them. So replay leaves the logs as
+ * they were before the hole, as after a crash at that point. From later batches, replay takes only
+ * the terms and votes. It takes log entries again after a RESUMED record.
  */
 final class JournalIndex {
 
@@ -32,16 +32,15 @@ final class JournalIndex {
     private long highestRound;
 
     /**
-     * The sequence number of the last batch before a loss of batches. Empty if none were lost, or
-     * once a RESUMED record shows that the logs continue after the loss.
+     * The sequence number of the last batch before a gap of lost batches. Empty if there is no gap,
+     * or once a RESUMED record shows that the logs continue after the gap.
      */
     private Optional<Long> holeAfterSequence = Optional.empty();
 
     /**
-     * The journal hole (lost batches) with which to mark each group that replay has not seen
-     * before. It is set only while the first checkpoint after the hole is replayed. That checkpoint
-     * lists every group that the node hosted then, so a group that first appears later has lost
-     * nothing.
+     * A gap of lost batches in the journal. Set only while replay reads the first checkpoint after
+     * the gap. Any group that replay first meets in that checkpoint is marked with the gap. The
+     * checkpoint lists all groups that the node had then, so a later group has lost nothing.
      */
     private Optional<JournalHole> hole = Optional.empty();
 
@@ -56,8 +55,8 @@ final class JournalIndex {
     }
 
     /**
-     * If corruption destroyed journal batches, the sequence number of the last batch before them.
-     * Empty again once the groups have resumed their logs from that batch.
+     * The sequence number of the last journal batch before a gap that corruption left. Empty if
+     * there is no gap, or once the groups have resumed their logs from that batch.
      */
     Optional<Long> holeAfterSequence() {
         return holeAfterSequence;
@@ -74,7 +73,7 @@ final class JournalIndex {
         return logs.computeIfAbsent(group, absent -> new GroupIndex(hole));
     }
 
-    /** The index of a group's log; for an unknown group, an empty one that is not kept. */
+    /** The index of a group's log. An unknown group gets a temporary, empty index. */
     GroupIndex peek(GroupId group) {
         GroupIndex log = logs.get(group);
         return log == null ? new GroupIndex(Optional.empty()) : log;

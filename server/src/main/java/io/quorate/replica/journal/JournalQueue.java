@@ -35,7 +35,7 @@ public final class JournalQueue {
         /** Let the journal discard a group's entries up to an index. */
         record Release(GroupId group, long index) implements Request {}
 
-        /** Drop all records of a group that the node no longer hosts; its last request. */
+        /** Drops all records of a group that the node no longer hosts. The group's last request. */
         record RemoveGroup(GroupId group) implements Request {}
     }
 
@@ -66,9 +66,9 @@ public final class JournalQueue {
     }
 
     /**
-     * Queues a request. Checks now, and not at write time, that it truncates no entries already
-     * marked as applied. While its records wait for disk space, a later request may mark more
-     * entries as applied, which would make the check fail wrongly.
+     * Queues a request, after checking that it truncates no entries marked as applied. The check
+     * cannot wait until the records are written. While they wait for disk space, a later request
+     * may mark more entries as applied, and the check would then fail wrongly.
      */
     public void take(Request request) throws IOException {
         switch (request) {

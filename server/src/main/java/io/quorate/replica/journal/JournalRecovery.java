@@ -16,9 +16,9 @@ import java.util.TreeMap;
  *
  * <p>A power cut explains three things: a bad last batch in the last segment (at most one batch is
  * not yet fsynced), half-allocated files, and half-deleted old segments. Everything else is
- * corruption. Lost batches before an intact one form a hole: the logs stop there, and the intact
- * batch bounds the rounds in which the node may have voted. Any other corruption fails the
- * recovery.
+ * corruption. Recovery survives one kind: lost batches that are followed by an intact batch. The
+ * logs then end before the lost batches. The intact batch gives the highest term or ballot in which
+ * the node may have voted. Any other corruption fails the recovery.
  */
 final class JournalRecovery {
 
@@ -185,9 +185,9 @@ final class JournalRecovery {
     }
 
     /**
-     * Finds the next intact batch with a higher sequence number, from an offset on; the segment's
-     * end if there is none. Without corruption it is right at the offset. Intact but misplaced
-     * batches are skipped.
+     * The offset of the next intact batch with a higher sequence number, or the segment's end if
+     * there is none. Unless the segment is corrupt, that batch starts exactly at {@code from}.
+     * Intact but misplaced batches are skipped.
      */
     private int nextBatch(Segment segment, int from) throws IOException {
         if (isLater(from)) return from;
@@ -226,8 +226,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails unless the bytes after the last intact batch are a torn write of the one next batch. A
-     * header or trailer of any other batch, or a segment end marker, means corruption.
+     * Checks the bytes after the last intact batch. They may only be a torn write of the next
+     * batch. A header or trailer of any other batch, or a segment end marker, means corruption.
      */
     private void requireOnlyTornTail(Segment last) throws IOException, JournalCorruptException {
         tornTo = last.end;
@@ -286,8 +286,9 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails if the oldest segment that the journal still needs is missing. If the record that names
-     * that segment is lost too, recovery continues, and treats the whole log as lost.
+     * Fails if the oldest segment that the journal still needs is missing. A journal record says
+     * which segment that is. If that record is lost too, recovery does not fail, but treats the
+     * whole log as lost.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;
@@ -298,8 +299,8 @@ final class JournalRecovery {
 
     /**
      * Removes the temporary files, torn tail and obsolete segments that a power cut has left. Runs
-     * after all checks have passed. Segments are deleted last, because the journal write that made
-     * them obsolete may not be durable until then.
+     * after all checks have passed. Segments are deleted last: the journal write that made them
+     * obsolete may be durable only after the tail is repaired.
      */
     private void cleanUp() throws IOException {
         for (String tempFile : tempFiles) disk.delete(tempFile);

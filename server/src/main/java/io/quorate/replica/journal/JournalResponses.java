@@ -5,7 +5,7 @@ import io.quorate.core.engine.GroupId;
 
 import java.util.List;
 
-/** Receives the journal's results on the journal's thread, so it must only enqueue them. */
+/** Receives the journal's results. Methods run on the journal's thread, and must only enqueue. */
 public interface JournalResponses {
 
     /** A group's writes up to this ticket are fsynced. Earlier tickets get no call of their own. */

@@ -31,8 +31,8 @@ record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
         var newest = new ArrayDeque<Entry>();
         var lastOfTerms = new ArrayList<LogId>();
         var memberships = new ArrayList<Entry>();
-        // Old entries are dropped from memory and only summarized, but never those above the Paxos
-        // commit index, because that part of the log may have gaps.
+        // Old entries are dropped from memory, and only a summary of them is kept. Entries above
+        // the Paxos commit index always stay, because that part of the log may have gaps.
         long skippable = log.learned().orElse(Long.MAX_VALUE);
         long bytes = 0;
         long next = from;

@@ -3,8 +3,9 @@ package io.quorate.replica.journal;
 import java.util.List;
 
 /**
- * A group's entries that keep full segments from being deleted. The journal deletes segments only
- * from its oldest end, so one old entry keeps everything that any group has written after it.
+ * The full journal segments that cannot be deleted because they hold one group's entries. The
+ * journal deletes segments oldest first. So one old entry also keeps all later segments on disk,
+ * whichever group wrote them.
  *
  * @param marks one for each such segment, the newest first
  */
@@ -18,7 +19,10 @@ public record SegmentBacklog(List<Mark> marks) {
      */
     public record Mark(long index, long laterBytes) {}
 
-    /** The highest index with at least this many journal bytes written after it; 0 if none. */
+    /**
+     * The group's highest log index that is followed by at least {@code bytes} of journal data from
+     * all groups; 0 if there is none.
+     */
     public long indexBehind(long bytes) {
         return marks.stream()
                 .filter(mark -> mark.laterBytes() >= bytes)

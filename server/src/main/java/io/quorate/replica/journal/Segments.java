@@ -49,7 +49,7 @@ final class Segments {
         }
     }
 
-    /** For each group, its entries that keep full segments from being deleted. */
+    /** For each group, the log entries that prevent the deletion of full journal segments. */
     SortedMap<GroupId, SegmentBacklog> backlogs(JournalIndex groups) {
         var backlogs = new TreeMap<GroupId, SegmentBacklog>();
         groups.all().forEach((group, log) -> backlogs.put(group, backlog(log)));

@@ -19,14 +19,14 @@ public sealed interface DataDirStatus {
     record New() implements DataDirStatus {}
 
     /**
-     * The node takes part in the cluster, but it may have lost its disk: some members have not yet
-     * confirmed that they never saw it with a different data directory.
+     * The node takes part in the cluster, but it may have lost its disk. Some members have yet to
+     * confirm that they know of no earlier data directory of this node.
      */
     record Unconfirmed() implements DataDirStatus {}
 
     /**
-     * Another member refused this data directory: it knew this node with an earlier one, so the
-     * node has lost its votes and log.
+     * Another member refused this node, because it remembers a different data directory for the
+     * node. So this node has lost its votes and its log.
      */
     record Refused(NodeId by) implements DataDirStatus {}
 }

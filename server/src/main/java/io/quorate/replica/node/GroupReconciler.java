@@ -41,10 +41,11 @@ public final class GroupReconciler {
     public interface Host {
 
         /**
-         * Persists a keyspace directory (the routing table). Then starts and stops replicas until
-         * this node hosts exactly the groups and rings that it lists. This may take a while.
+         * Persists the keyspace directory (the routing table). Then starts and stops replicas until
+         * this node's groups and rings match the directory exactly. This may take a while.
          *
-         * @param epoch group 1's count of restores and disaster failovers; new groups begin with it
+         * @param epoch group 1's count of restores and disaster failovers; a new group starts in
+         *     this epoch
          */
         void follow(Directory directory, long epoch);
 
@@ -53,8 +54,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * A keyspace directory (the routing table), with the applied index and epoch (restore count)
-     * that group 1, which stores it, had when it was read.
+     * A copy of the keyspace directory (the routing table), as read from group 1. The index and the
+     * epoch (restore count) are group 1's applied index and epoch at that moment.
      */
     private record Seen(Directory directory, long index, long epoch) {}
 
@@ -65,7 +66,7 @@ public final class GroupReconciler {
     private final TxnDriver txns = new TxnDriver(new TxnHost());
     private final NodeId self;
 
-    /** The groups, newest first: the order of leader balancing, to disturb the fewest clients. */
+    /** The groups, newest first. Balancing leaders in this order disturbs the fewest clients. */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
 
@@ -109,9 +110,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * The newest version of the keyspace directory that this node has seen. The metadata group
-     * replays older versions after a restart. They are ignored, because they would recreate deleted
-     * groups, whose Raft votes this node has forgotten.
+     * The newest version of the keyspace directory that this node has seen. After a restart, the
+     * metadata group replays older versions, which this method ignores. An older version would
+     * recreate deleted groups, and this node has forgotten its Raft votes in those groups.
      */
     public Directory directory() {
         Directory applied = first().state.directory();
@@ -158,9 +159,10 @@ public final class GroupReconciler {
     }
 
     /**
-     * Opens and closes this node's replicas to match each new version of the keyspace directory.
-     * With standby sites, it first waits until the commit index on disk reaches that version's log
-     * entry. Otherwise promoting a standby site could roll the version back.
+     * Opens and closes this node's replicas to match each new version of the keyspace directory. If
+     * the cluster has standby sites, a version is followed only after the commit index on disk has
+     * reached its log entry. Until then, promoting a standby site could still roll the version
+     * back.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {
@@ -180,8 +182,8 @@ public final class GroupReconciler {
 
     /**
      * Whether a member is healthy in all groups that use cross-group transactions. Only such a
-     * member should lead any of these groups. To run two-phase commit, a leader reads the other
-     * groups' replicas on its own node.
+     * member should lead any of these groups. The reason is that two-phase commit makes a leader
+     * read its own node's replicas of the other groups.
      */
     private boolean seesTransactions(NodeId member) {
         return groups.values().stream()
@@ -222,8 +224,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Removes keyspaces from the directory once their own group has deleted them. This order
-     * ensures that no write succeeds after the name is free again.
+     * Removes a keyspace from the directory, which frees its name, once the keyspace's own group
+     * has deleted it. Because of this order, no write to the old keyspace succeeds after the name
+     * is free.
      */
     private void freeNames() {
         for (KeyspaceLocation location : first().state.directory().locations()) {
@@ -237,11 +240,11 @@ public final class GroupReconciler {
 
     /**
      * Gives up this node's leaderships if it has lost contact with group 1, the metadata group. The
-     * node may have been removed without knowing, and its groups would then never adopt the new
-     * membership.
+     * node may have been removed without knowing it. The groups that it leads would then never
+     * adopt the new membership.
      *
-     * <p>It also gives up leading a group with open transactions if it has lost contact with any
-     * other group, because the transactions may be waiting for that group.
+     * <p>If the node has lost contact with any other group, it gives up leading the groups that
+     * have open transactions. Those transactions may be waiting for the unreachable group.
      */
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();

@@ -144,7 +144,10 @@ public final class GroupScheduler implements Mailboxes {
         queue(slot);
     }
 
-    /** Unregisters a replica after a last turn to answer its callers. Never call during a pass. */
+    /**
+     * Runs a replica one last time, so that it answers its callers, and unregisters it. Never call
+     * this while the scheduler is running the replicas.
+     */
     public void unregister(GroupId group) {
         Slot slot = slots.remove(group);
         runQueue.remove(slot);
@@ -238,8 +241,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Runs one replica's turn. The tick comes last, so that no timeout fires while the awaited
-     * message is in the mailbox.
+     * Lets one replica handle its mailbox. The timer tick is queued last. Otherwise a timeout could
+     * fire although the awaited message is already in the mailbox.
      */
     private void turn(long now, Slot slot) {
         slot.isQueued = false;
@@ -300,9 +303,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Adds one
-     * placeholder request for each replica, so that the count cannot reach 0 before the replica has
-     * run again and reported its unfinished work for peers.
+     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Raises that count
+     * by one for each replica, until the replica runs again. So the count cannot reach 0 before
+     * every replica has reported the work that it still owes its peers.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));
@@ -332,7 +335,7 @@ public final class GroupScheduler implements Mailboxes {
         return requests + requestsElsewhere.getAsInt();
     }
 
-    /** Also counts client requests that wait outside the replicas, such as open transactions. */
+    /** Adds requests waiting outside the replicas, such as open transactions, to the total. */
     void alsoCount(IntSupplier waiting) {
         requestsElsewhere = waiting;
     }

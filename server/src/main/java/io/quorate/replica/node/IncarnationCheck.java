@@ -23,14 +23,15 @@ public final class IncarnationCheck {
 
     /**
      * Returns a node's known incarnation (data directory id) if it differs from the one presented.
-     * An incarnation in the log's membership takes precedence, even if uncommitted, because a
-     * leader has seen it. Otherwise the one that this node recorded at first contact is used.
+     * The known incarnation comes from the membership in the log, even if uncommitted, because a
+     * leader has seen it. If the log has none, it is the one that this node recorded at first
+     * contact.
      */
     public static Optional<Long> conflictingIncarnation(
             Members members, NodeId node, long incarnation, PeerIncarnations known) {
         Optional<Long> conflict = conflictInLog(members, node, incarnation);
         if (conflict.isPresent()) return conflict;
-        // Record the incarnation locally even if the log has it: that entry may still be truncated.
+        // Record the data directory id locally too: the log entry that has it may yet be truncated.
         Optional<Long> registered = known.register(node, incarnation);
         return logged(members, node).isPresent() ? Optional.empty() : registered;
     }

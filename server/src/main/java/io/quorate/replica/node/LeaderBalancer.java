@@ -23,8 +23,9 @@ final class LeaderBalancer {
     private SortedSet<GroupId> groupsBefore = new TreeSet<>();
 
     /**
-     * How many more leadership transfers this rebalancing may make. Without a limit it might never
-     * end, because an unhealthy member of an older release hands back each leadership that it gets.
+     * How many more leadership transfers this rebalancing may make. Without a limit, rebalancing
+     * might never end: an unhealthy member that runs an older release gives up every leadership
+     * that it is handed.
      */
     private int movesLeft;
 

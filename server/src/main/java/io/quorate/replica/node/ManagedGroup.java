@@ -96,10 +96,10 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     }
 
     /**
-     * Whether leadership may move to a voter. The voter must be healthy and have all entries
-     * committed at the last reconciliation, so that the transfer is short. Always false if the
-     * replicas have diverged: a transfer then decides whose data survives, which only the operator
-     * may do.
+     * Whether leadership may move to a voter. The voter must be healthy. To keep the transfer
+     * short, it must also have every entry that was committed when the reconciler last ran. Always
+     * false if the replicas have diverged: the choice of leader then decides whose data survives,
+     * and only the operator may decide that.
      */
     boolean mayTransferTo(NodeId voter) {
         if (state.digestVerdict() instanceof DigestVerdict.Diverged || !mayLead(voter))

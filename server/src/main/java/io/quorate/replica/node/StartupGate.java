@@ -40,8 +40,8 @@ public final class StartupGate {
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
-        // Group 1 has just caught up, so a majority of nodes is up. Restart the wait for the
-        // unavailable groups, which can only now elect their leaders.
+        // Group 1 has just caught up, so a majority of nodes is up. Only now can the unavailable
+        // groups elect leaders, so restart the timeouts after which startup stops waiting for them.
         if (all.get(GroupId.FIRST) == Progress.CAUGHT_UP && caughtUp.add(GroupId.FIRST)) {
             unavailableSinceNanos.clear();
         }

@@ -15,9 +15,9 @@ final class TimeoutSlack {
     static final long DELAY_NANOS_MIN = 100_000_000;
 
     /**
-     * The election timeout is extended by this multiple of an observed event loop delay. The margin
-     * is needed because peers are delayed too, and an idle node notices only some of its own
-     * delays.
+     * When the event loop is delayed, the election timeout is extended by this multiple of the
+     * delay. It is more than 1 because peers are delayed too, and because an idle node notices only
+     * some of its own delays.
      */
     private static final int DELAYS_PER_SLACK = 4;
 
@@ -61,7 +61,7 @@ final class TimeoutSlack {
         return pauses;
     }
 
-    /** Extends the election timeout if a group had two election timeouts in quick succession. */
+    /** Extends the election timeout if it has fired twice in quick succession in one group. */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

@@ -20,7 +20,7 @@ final class LockedReads implements Timed {
     /** The longest lock wait: below the client's timeout, so the client gets a specific error. */
     static final long WAIT_NANOS_MAX = 750_000_000;
 
-    /** How long a read waits before it asks for a {@link ReadBarrier}, and before it asks again. */
+    /** How long a read blocked by locks waits before each request for a {@link ReadBarrier}. */
     static final long BARRIER_NANOS = 20_000_000;
 
     /**
@@ -45,7 +45,7 @@ final class LockedReads implements Timed {
         return waiting.size();
     }
 
-    /** Serves a read whose index is applied, unless its keys are locked. */
+    /** Serves a read whose read index has been applied. If its keys are locked, queues it. */
     void serve(long nowNanos, ReadCallback read) {
         Optional<KeySpan> locked =
                 server.hasLocks() ? read.keys().filter(server::isLocked) : Optional.empty();

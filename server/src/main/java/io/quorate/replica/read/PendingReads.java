@@ -59,8 +59,8 @@ final class PendingReads {
     }
 
     /**
-     * Fails the reads whose confirmed index was not applied in time. Returns how many there were.
-     * The engine itself limits how long a confirmation takes.
+     * Fails the reads whose read index was confirmed but not applied in time, and returns their
+     * number. Reads that still await confirmation are timed out by the consensus engine instead.
      */
     int expire(long nowNanos, Failure failure) {
         int expired = 0;

@@ -33,8 +33,8 @@ public final class ReadQueue implements Timed {
     private long lastTicket;
 
     /**
-     * The local monotonic time at which the last applied read index was requested; empty if none is
-     * applied yet. The state contains every write that was acknowledged before this time.
+     * The state contains every write that was acknowledged before this local monotonic time. It is
+     * when this node requested the last read index that the state has reached; empty if none.
      */
     private OptionalLong freshAsOfNanos = OptionalLong.empty();
 

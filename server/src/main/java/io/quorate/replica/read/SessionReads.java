@@ -91,7 +91,7 @@ final class SessionReads {
         }
     }
 
-    /** Returns one read index request for all reads that began waiting since the last request. */
+    /** One ReadIndex request, shared by all reads that have arrived since the previous request. */
     Optional<ReadCallback> nextRound() {
         if (lastRequested == lastNumber) return Optional.empty();
         lastRequested = lastNumber;
@@ -145,9 +145,9 @@ final class SessionReads {
     }
 
     /**
-     * Fails the reads, up to a sequence number, that still wait although their read index is
-     * applied. This replica is now up to date, so the minimum revisions that they ask for come from
-     * another cluster, or from across a restore or failover.
+     * Fails the reads numbered up to {@code lastOfRound} that still wait after their read index was
+     * applied. This replica is up to date, yet it lacks the minimum revision that each read
+     * demands. So that revision comes from another cluster, or from across a restore or failover.
      */
     private void failUnreachable(long lastOfRound) {
         Floor here = server.position().reached();
@@ -164,8 +164,8 @@ final class SessionReads {
     }
 
     /**
-     * A request for a read index. If it fails, the reads go on waiting, because the state may still
-     * reach their minimum revisions.
+     * A request for a read index, made for the waiting session reads. If the request fails, the
+     * reads go on waiting, because this replica may still apply the revisions that they need.
      */
     private final class Round implements ReadCallback {
 

@@ -5,8 +5,9 @@ import io.quorate.core.engine.Members;
 
 /**
  * Lets the only member of a group serve linearizable reads while its store is stalled and cannot
- * apply committed entries. This is safe because no other member can have applied them, so no client
- * has seen them. They count as writes still in progress, and a read may be ordered before them.
+ * apply committed entries. This is safe because no other member can have applied those entries, so
+ * no client has seen their writes. The writes count as still in progress, so a read may be ordered
+ * before them.
  */
 public final class SingleMemberReads {
 
@@ -20,8 +21,9 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Records the last log index when this member first becomes leader. It cannot have applied more
-     * than that before its restart. Under Paxos, the log's end is unknown until it leads.
+     * Records the last log index when this member first becomes leader. Before its restart, the
+     * member cannot have applied entries beyond that index. The index cannot be recorded sooner,
+     * because a Paxos member learns where the log ends only when it leads.
      */
     public void turnEnds() {
         if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {
@@ -32,7 +34,7 @@ public final class SingleMemberReads {
     /**
      * Whether the applied state includes every write that any client may have seen. Always false if
      * the group ever had another member. Even a removed member receives entries for a while, and
-     * may show them to clients first.
+     * may show them to clients before this node has applied them.
      */
     public boolean hasAllVisibleEntries(long appliedIndex) {
         Members members = engine.members();

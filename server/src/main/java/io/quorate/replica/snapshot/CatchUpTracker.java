@@ -28,7 +28,7 @@ public final class CatchUpTracker {
     private final long timeoutNanos;
     private final TreeMap<NodeId, Member> members = new TreeMap<>();
 
-    /** The journal stops keeping entries for a member that makes no progress for this timeout. */
+    /** If a member makes no progress for this long, the journal stops keeping entries for it. */
     public CatchUpTracker(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }

@@ -13,8 +13,9 @@ import java.util.OptionalLong;
 public final class NearbySource {
 
     /**
-     * Staggers a site's members, so that they accept a snapshot from another site one by one. The
-     * first waits for this many repeats of the offer, the second twice as long, and so on.
+     * Staggers a site's members, so that they do not all fetch a snapshot from another site at
+     * once. The first member accepts after the sender has repeated its offer this many times. The
+     * second member waits twice as long, and so on.
      */
     private static final int OFFERS_PER_RANK = 4;
 
@@ -32,7 +33,7 @@ public final class NearbySource {
     private OptionalLong offeredNanos = OptionalLong.empty();
     private OptionalLong preparingNanos = OptionalLong.empty();
 
-    /** The log index of the last snapshot offer that this node did not postpone. */
+    /** The log index of the last snapshot offered by another site that was allowed to proceed. */
     private long admittedIndex = -1;
 
     public NearbySource(SnapshotLimits limits) {
@@ -40,10 +41,10 @@ public final class NearbySource {
     }
 
     /**
-     * Records that a member of this site is preparing a snapshot for this node, which then defers
-     * snapshot offers from other sites for longer. Once such a wait has timed out, this method does
-     * nothing until the node has caught up past the offered snapshot. Otherwise a stuck member
-     * could delay each offer until the leader has trimmed the log entries that follow that
+     * Records that a member of this site is preparing a snapshot for this node. This node then
+     * makes snapshot offers from other sites wait longer. If such a wait has timed out, this method
+     * does nothing until the node has caught up past the offered snapshot. Otherwise a stuck member
+     * could delay every offer for so long that the leader trims the log entries after the offered
      * snapshot.
      */
     public void preparing(long nowNanos, long commitIndex) {
@@ -55,7 +56,8 @@ public final class NearbySource {
      * supply the snapshot instead.
      *
      * @param rank this member's position among the members of its site, from 0
-     * @param isOnItsWay whether another member of this site is catching up
+     * @param isOnItsWay whether another member of this site is catching up, and so may soon be able
+     *     to supply the snapshot
      */
     public boolean defers(long nowNanos, Manifest offered, int rank, boolean isOnItsWay) {
         if (isOnItsWay || !isRecent(nowNanos, offeredNanos)) sinceNanos = nowNanos;

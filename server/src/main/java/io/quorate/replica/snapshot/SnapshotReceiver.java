@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Receives a snapshot: after an offer, requests the missing chunks, a few at a time and each file
- * in order. Then has the snapshot verified and installs it, unless the log has caught up.
+ * Receives a snapshot that a peer has offered. It requests the missing chunks a few at a time, in
+ * order within each file. Then it has the snapshot verified, and installs it. It skips the
+ * installation if this node has meanwhile caught up from the log.
  */
 public final class SnapshotReceiver {
 
@@ -60,8 +61,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * How long a sender may repeat its offer without sending a chunk before the receiver gives up,
-     * as a multiple of the timeout for a silent sender.
+     * The receiver gives up if a sender keeps repeating its offer but sends no chunk. That timeout
+     * is this multiple of the timeout for a sender that sends nothing at all.
      */
     private static final int STARVED_SILENCES = 10;
 
@@ -114,9 +115,9 @@ public final class SnapshotReceiver {
 
     /**
      * Whether a snapshot offer must wait, for disk space or for the current transfer. An offer
-     * replaces the current transfer only if that transfer's sender has gone silent. A sender that
-     * only repeats its offer is not silent, just rate-limited. An older snapshot never replaces a
-     * newer one, or two slow senders could preempt each other forever.
+     * replaces the current transfer only if that transfer's sender has gone silent. A rate-limited
+     * sender repeats its offer, and so does not count as silent. An older snapshot never replaces a
+     * newer one; otherwise two slow senders could preempt each other forever.
      */
     private boolean mustWait(long nowNanos, Manifest offered) {
         return switch (phase) {
@@ -285,7 +286,7 @@ public final class SnapshotReceiver {
         return Optional.of(new SnapshotProgress(source, manifest.bytes(), here));
     }
 
-    /** Installs a verified snapshot if it is still newer than the log, or aborts a bad one. */
+    /** Installs a verified snapshot if it is ahead of the commit index. Aborts a bad snapshot. */
     public void finished(SnapshotResult.Finished result) {
         if (phase != Phase.FINISHING || !result.snapshot().equals(id)) return;
         if (result.why().isPresent()) {
@@ -363,8 +364,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Whether a partly received snapshot may be on disk, and is no longer needed because this node
-     * is catching up from the log. The next tick without a transfer deletes it.
+     * Whether the disk may hold a partial snapshot that is no longer needed, because this node is
+     * catching up from the log instead. The next tick deletes it, unless a transfer is running.
      */
     public boolean hasStaleLeftovers() {
         return mayHaveLeftovers && owner.commitIndex() != commitAtStart;

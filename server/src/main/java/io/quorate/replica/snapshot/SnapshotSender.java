@@ -103,8 +103,9 @@ public final class SnapshotSender {
     }
 
     /**
-     * Starts sending a snapshot to a member, unless a transfer to it is already running. The
-     * snapshot must be newer than {@code afterIndex}, which this node has applied.
+     * Starts sending a snapshot to a member, unless a transfer to that member is already running.
+     * The snapshot must be newer than {@code afterIndex}. This node must already have applied that
+     * index.
      */
     public void begin(long nowNanos, NodeId to, long afterIndex) {
         if (transfers.containsKey(to)) return;
@@ -200,8 +201,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * Whether a receiver must wait for an earlier one in the same remote site, from which it can
-     * then get the snapshot locally.
+     * Whether a receiver must wait for an earlier receiver in the same remote site. The waiting
+     * receiver can then fetch the snapshot from that neighbor.
      */
     private boolean isQueued(NodeId to) {
         return transfers.keySet().stream()
@@ -350,7 +351,7 @@ public final class SnapshotSender {
         return hasTakingFailed;
     }
 
-    /** Whether no member gets a snapshot or waits for one. */
+    /** Whether the sender is idle: no member is receiving a snapshot or waiting for one. */
     public boolean isIdle() {
         return transfers.isEmpty() && denied.isEmpty();
     }
@@ -370,9 +371,9 @@ public final class SnapshotSender {
     }
 
     /**
-     * The index after which the journal must keep all entries, so that receivers can continue from
-     * the snapshot; Long.MAX_VALUE if there is no snapshot. It applies from when the snapshot is
-     * being taken until it is released, because a restarted receiver comes back for it.
+     * The journal must keep all entries after this index, so that receivers can continue from the
+     * snapshot. Long.MAX_VALUE if there is no snapshot. The entries are needed from the snapshot's
+     * start until its release, because a receiver that restarts asks for the snapshot again.
      */
     public long neededIndex() {
         if (isTaking) return takenFromIndex;

@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Measures a standby replica's lag without comparing clocks across nodes. It notes the local time
- * and issues a linearizable read, whose index covers every write before that time. Once the commit
- * index on disk reaches that index, the replica is current as of that time. The disk matters
- * because a site promotion keeps only durably committed entries.
+ * Measures a standby replica's lag without comparing clocks across nodes. The probe notes the local
+ * time and issues a linearizable read. The read index covers every write before the noted time.
+ * Once the commit index on disk reaches the read index, the replica is current as of the noted
+ * time. The commit index must be on disk, because a site promotion keeps only durably committed
+ * entries.
  */
 final class LagProbe implements ReadCallback {
 

@@ -57,8 +57,8 @@ final class PromotionAcceptor {
     }
 
     /**
-     * Handles a request from the promotion's coordinator. Returns no response if this node cannot
-     * take part, has yet to store its promise or vote, or is still freezing its logs.
+     * Handles a request from the coordinator of a site promotion. Returns empty if this node cannot
+     * take part. Also empty until the node has stored its promise or vote, and has frozen its logs.
      */
     Optional<StandbyMessage.Reply> respond(long nowNanos, StandbyMessage.Request request) {
         if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isEligible())
@@ -147,8 +147,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // A node that is frozen for a promotion must not lead, but a group's only voter never steps
-        // down. So restart such a node: it comes back frozen, and does not campaign.
+        // A node that has promised to take part in a site promotion must not lead. But a group's
+        // only voter never steps down, so restart it. After the restart it does not campaign.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

@@ -29,8 +29,8 @@ final class PromotionCoordinator {
 
     /**
      * The timeout of each step of a standby site's promotion, in heartbeat periods. The step that
-     * freezes the nodes' logs may take longer by the standby timeout, so that the old primary
-     * site's leases can expire.
+     * freezes the nodes' logs gets the standby timeout on top of this, because it waits for the old
+     * primary site's leases to expire.
      */
     private static final int STEP_PERIODS_MAX = 20;
 
@@ -219,9 +219,9 @@ final class PromotionCoordinator {
     }
 
     /**
-     * Whether the promotion may go on. Fails it if its plan would keep only parts of some
-     * cross-group transactions, unless the operator allowed that or the site has already agreed on
-     * the plan.
+     * Whether the promotion may go on. The promotion fails here if its plan would keep only part of
+     * a cross-group transaction. Such a plan passes only if the operator allowed it, or if the site
+     * has already agreed on it.
      */
     private boolean isAllowed(PromotionRequest.Result outcome) {
         if (outcome.torn().isEmpty() || request.allowsTorn() || outcome.wasChosen()) return true;

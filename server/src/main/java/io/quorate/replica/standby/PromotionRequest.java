@@ -18,7 +18,7 @@ public record PromotionRequest(
     /** Receives the promotion's result. Exactly one method is called, on the event loop. */
     public interface Callback {
 
-        /** Called when the promotion is decided and the new voters restart, or a dry run ends. */
+        /** Called after a dry run, or once the promotion is decided and the new voters restart. */
         void done(Result result);
 
         /**

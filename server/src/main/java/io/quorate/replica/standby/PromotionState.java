@@ -41,7 +41,10 @@ public record PromotionState(
         return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
     }
 
-    /** The state of a lost majority's sole survivor, once its journal names it the only member. */
+    /**
+     * The promotion state of the sole survivor after the majority was lost. The survivor's journal
+     * must already list it as the only member.
+     */
     public static PromotionState ofSurvivor(String site, Members alone) {
         return of(new PromotionPlan(site, alone, new TreeMap<>())).cut();
     }

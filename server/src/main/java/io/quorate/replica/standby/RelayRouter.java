@@ -16,19 +16,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Chain replication between sites. All messages for the learners of another site go to one node
- * there, the relay, which forwards them. Identical messages cross the link once, and responses
- * return directly. Both directions are batched, because no commit waits for a learner.
+ * Chain replication between sites. All messages for the learners of another site go to one node of
+ * that site, the relay, which forwards them. So identical messages cross the link only once.
+ * Responses bypass the relay. Both directions are batched, because no commit waits for a learner.
  *
- * <p>Messages between voters are never relayed or delayed. The engines resend what a dead relay
- * loses.
+ * <p>Messages between voters are never relayed or delayed. If a relay dies, the consensus engines
+ * resend the lost messages.
  */
 final class RelayRouter {
 
     /** The most batches sent to a node in another site per heartbeat period. */
     private static final int BATCHES_PER_PERIOD = 20;
 
-    /** How many heartbeat periods a relay node may take to forward before it is bypassed. */
+    /** A relay node is bypassed if it takes this many heartbeat periods to forward a message. */
     private static final int SILENT_PERIODS_MAX = 2;
 
     /**
@@ -55,8 +55,9 @@ final class RelayRouter {
         long dueNanos = Long.MIN_VALUE;
 
         /**
-         * Queues a message. If an equal message is already queued for another node, it adds the
-         * receiver to that one instead, unless this would reorder the receiver's messages.
+         * Queues a message. If an equal message is already queued for another node, adds the
+         * receiver to the queued message instead, unless that would reorder the receiver's
+         * messages.
          */
         void share(GroupId group, NodeId receiver, PeerMessage message) {
             for (Relayed.Item item : latest().reversed()) {
@@ -111,12 +112,12 @@ final class RelayRouter {
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
     /**
-     * For each receiver with unacknowledged messages: the time since which the relay node is known
-     * to have had those messages.
+     * For each receiver that has not acknowledged its messages: when this node learned that the
+     * relay node had those messages.
      */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 
-    /** For each site, when its link last seemed stalled: no node there acknowledged heartbeats. */
+    /** For each site, the last time it seemed cut off: none of its nodes answered heartbeats. */
     private final SortedMap<String, Long> stalledNanos = new TreeMap<>();
 
     private final Map<Path, Long> avoidedUntilNanos = new LinkedHashMap<>();
@@ -204,8 +205,8 @@ final class RelayRouter {
 
     /**
      * Whether a relay node has failed to deliver to a receiver, and should be bypassed. A slow or
-     * stalled link between the sites does not count: direct messages would use the same link, and
-     * send each entry over it once per receiver.
+     * stalled link between the sites is no reason to bypass the relay. Direct messages would use
+     * the same link, and would carry each entry across it once per receiver.
      */
     private boolean isBroken(long nowNanos, Path path, long sinceNanos) {
         long periodNanos = context.config.periodNanos();

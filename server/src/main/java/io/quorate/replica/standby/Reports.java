@@ -98,9 +98,10 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     }
 
     /**
-     * The groups in which a promotion plan would tear a cross-group transaction: keep its writes in
-     * some groups and lose them in others. An open transaction with a commit decision is assumed to
-     * finish in every group that has prepared it. Other open transactions are assumed to abort.
+     * The groups in which a promotion plan would tear a cross-group transaction. A transaction is
+     * torn if some groups keep its writes and others lose them. An open transaction with a commit
+     * decision is assumed to finish in every group that has prepared it. Other open transactions
+     * are assumed to abort.
      *
      * @param hasEnded whether a group was deleted
      */

@@ -15,10 +15,10 @@ import java.util.function.ToLongFunction;
 /**
  * Exchanges heartbeats with the other nodes, to track their lag and liveness.
  *
- * <p>The heartbeats also carry leases, which last for the configured standby timeout and keep two
- * sites from serving at once. By echoing a heartbeat, a node grants its sender a lease, and
- * promises to support no site promotion until it expires. A node serves only while it holds leases
- * from a majority of each site.
+ * <p>The heartbeats also carry leases, which keep two sites from serving at once. A lease lasts for
+ * the configured standby timeout. By echoing a heartbeat, a node grants the sender a lease: it
+ * promises to support no site promotion until the lease expires. A node serves only while it holds
+ * leases from a majority of each site.
  */
 final class SiteMonitor {
 
@@ -53,8 +53,9 @@ final class SiteMonitor {
     }
 
     /**
-     * Sends a heartbeat. It also grants the peer a lease, unless the peer has missed a site
-     * promotion, or this node is frozen for a promotion or fenced (serves only eventual reads).
+     * Sends a heartbeat, which normally grants the peer a lease. It grants none if the peer has
+     * missed a site promotion. It also grants none if this node is frozen for a promotion, or is
+     * fenced (serves only eventual reads).
      */
     void send(long nowNanos, NodeId to, long epoch, StandbyMessage.Mode mode) {
         Sites stored = context.host.storedDirectory().sites();
@@ -155,7 +156,7 @@ final class SiteMonitor {
         return lagMillis(nowNanos, asOfNanos(node, group));
     }
 
-    /** A site's lag in a group: a majority of its nodes has every write older than this. */
+    /** A site's lag in a group: a majority of its nodes has every write older than the result. */
     Optional<Long> lagMillis(long nowNanos, String site, GroupId group) {
         return lagMillis(
                 nowNanos, ofMajority(context.sites(), site, node -> asOfNanos(node, group)));
@@ -179,13 +180,16 @@ final class SiteMonitor {
         return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
     }
 
-    /** Whether a node's heartbeats are overdue, counted from this node's start if it sent none. */
+    /** Whether a peer's heartbeat is overdue. If none ever came, times from this node's start. */
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();
     }
 
-    /** Whether a peer echoed a heartbeat sent after this time, and so got all earlier messages. */
+    /**
+     * Whether a peer acknowledged a heartbeat that was sent after {@code sinceNanos}. If so, the
+     * peer has also received all messages sent before that heartbeat.
+     */
     boolean hasEchoed(NodeId node, long sinceNanos) {
         return peers.containsKey(node) && peers.get(node).echoedNanos > sinceNanos;
     }
@@ -196,9 +200,10 @@ final class SiteMonitor {
 
     /** Whether a node has persisted this version of the site assignments. */
     boolean hasStored(NodeId node, long version) {
-        // No sites are configured yet. Return true only for this node, so that the first site
-        // assignment lists it alone. Each other node is added once it has stored that assignment.
-        // So it knows the standby timeout before it counts toward its site's majority.
+        // No sites are configured yet. Return true only for this node, so that the first assignment
+        // of nodes to sites lists only this node. Another node is added only after storing the
+        // assignment, which includes the standby timeout. So every node knows that timeout before
+        // it counts toward its site's majority.
         if (version == Sites.NONE.version()) return node.equals(context.self);
         if (node.equals(context.self))
             return context.host.storedDirectory().sites().version() >= version;

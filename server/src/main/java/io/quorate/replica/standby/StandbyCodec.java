@@ -118,7 +118,7 @@ public final class StandbyCodec {
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
     }
 
-    /** Decodes a reply. Its trailing revisions are absent if sent below cluster version 9. */
+    /** Decodes a reply. Below cluster version 9, a reply lacks its last field, the revisions. */
     private static StandbyMessage.Reply reply(RowReader from) {
         long epoch = from.varint();
         PromotionState state = state(from);

@@ -19,8 +19,9 @@ public record StandbyConfig(
     public static final long PERIOD_NANOS = 500_000_000;
 
     /**
-     * The shortest standby timeout, in heartbeat periods. That timeout is the length of a lease
-     * between sites, and a lease is already up to two periods old when it arrives.
+     * The shortest standby timeout, in heartbeat periods. Leases between sites last for that
+     * timeout. A lease can be two periods old when it arrives, so the timeout must be well above
+     * two.
      */
     public static final int TIMEOUT_PERIODS_MIN = 6;
 

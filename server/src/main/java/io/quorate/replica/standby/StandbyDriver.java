@@ -45,7 +45,7 @@ public final class StandbyDriver {
 
     /**
      * This node's site status in two variants. {@code site} applies while the node holds a lease
-     * from every site, and {@code expired} once it has lost one and must stop serving.
+     * from every site. {@code expired} applies once the node loses a lease and must stop serving.
      */
     private SiteStatus site;
 
@@ -274,8 +274,8 @@ public final class StandbyDriver {
     }
 
     /**
-     * A status text if this node was removed from the cluster; else empty. Without it, a removed
-     * node would just show all peers as down, since they refuse its connections.
+     * A status text that says that this node was removed from the cluster; empty if it was not.
+     * Without this text, a removed node would just show all peers as down, since they refuse it.
      */
     private Optional<String> removal() {
         return host.isRemoved() && !context.members().voters().contains(context.self)

@@ -54,7 +54,7 @@ public record StandbyStatus(
      */
     public record Lag(GroupId group, String keyspace, Optional<Long> millis) {}
 
-    /** The greatest lag of any standby site; infinite if one is unknown, NaN without any. */
+    /** The greatest lag of a standby site. Infinite if a lag is unknown; NaN with no standby. */
     public double lagSecondsMax() {
         return sites.stream()
                 .flatMap(site -> site.lags.stream())

@@ -39,7 +39,7 @@ final class Checkpoints {
 
     /**
      * Takes a snapshot; empty if there is no space, or nothing was applied yet. The manifest is
-     * read from the copy itself, so that it matches.
+     * read from the snapshot, not from the live store, so that it matches the snapshot's files.
      */
     Optional<Manifest> take(Store live) throws IOException {
         String name = StateNames.checkpoint(++lastNumber);

@@ -65,7 +65,7 @@ final class IncomingSnapshot {
         }
     }
 
-    /** The name of a received file until all files have arrived: the hash of its content. */
+    /** A received file's temporary name: its content hash. Used until all files have arrived. */
     static String name(SnapshotFile file) {
         return ContentHash.hex(file.hash());
     }
@@ -108,8 +108,9 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Appends a chunk to a file, unless its offset is not the file's current end. Returns the
-     * file's bytes received so far; 0 if it was complete but corrupt.
+     * Appends a chunk to a file. Ignores a chunk whose offset is not the file's current end.
+     * Returns how many bytes of the file have been received. Returns 0 if the finished file was
+     * corrupt and has been deleted.
      */
     long write(int index, long offset, Bytes content) throws IOException {
         SnapshotFile file = manifest.files().get(index);
@@ -161,7 +162,7 @@ final class IncomingSnapshot {
         directory.syncDirectory();
     }
 
-    /** Deletes the files' hash-based transfer names. Call it once the snapshot is installed. */
+    /** Deletes the hash names that files had during the transfer. Call it after the install. */
     static void removeHashNames(Disk directory) throws IOException {
         for (Disk.Name found : directory.list()) {
             if (found.isFile() && isHashName(found.name())) directory.delete(found.name());

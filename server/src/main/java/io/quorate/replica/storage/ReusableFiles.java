@@ -41,8 +41,8 @@ final class ReusableFiles {
     }
 
     /**
-     * Searches the live store's immutable files for those that the incoming snapshot still lacks,
-     * and hard-links each match into the snapshot's directory.
+     * Finds files of the incoming snapshot that need no transfer, because the live store has the
+     * same immutable file. Hard-links each such file into the snapshot's directory.
      */
     void findIn(StateDisk disk, String live, String directory, StoreFactory stores)
             throws IOException {

@@ -73,7 +73,10 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         runner.post(cost, () -> inputs.accept(new ReplicaInput.FromSnapshotStore(work.run())));
     }
 
-    /** Queues a task for an incoming snapshot. A failure cancels the install; the state stays. */
+    /**
+     * Queues a task for an incoming snapshot. If it fails, the node keeps its current state and
+     * cancels the install.
+     */
     private void postIncoming(Bytes snapshot, Cost cost, Work<SnapshotResult> work) {
         post(
                 cost,
@@ -88,7 +91,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
                 });
     }
 
-    /** Runs a task on a snapshot of this node's state. Reports an I/O error and returns empty. */
+    /** Runs a task on this node's snapshot. If I/O fails, reports the error and returns empty. */
     private <T> Optional<T> orEmpty(Work<Optional<T>> work) {
         try {
             return work.run();

@@ -26,11 +26,12 @@ import java.util.stream.Stream;
  * because the state machine refuses writes to locked keys anyway.
  *
  * <p>A write that takes locks also waits behind earlier writes and blocked reads of its keys, so
- * that those do not starve. This cannot deadlock: they wait only for transactions that hold locks
- * in this group, which in turn wait only for higher-numbered groups.
+ * that they do not starve. This cannot deadlock. The earlier requests wait only for transactions
+ * that hold locks in this group, and those transactions wait only for higher-numbered groups.
  *
  * <p>A write waits only briefly, so that its caller learns why it failed. If shared locks blocked
- * it, its retry keeps its place in the queue. Otherwise overlapping shared locks could starve it.
+ * the write, a retry inherits the write's position in the queue. Otherwise overlapping shared locks
+ * could starve the write.
  */
 public final class LockWaitQueue {
 
@@ -162,7 +163,10 @@ public final class LockWaitQueue {
         return all;
     }
 
-    /** Empties the queue, as this node cannot propose. Returns queued writes, then new arrivals. */
+    /**
+     * Called if this node cannot propose. Removes all queued writes, and returns them followed by
+     * the writes in {@code arrived}.
+     */
     public List<ReplicaInput.Write> drain(List<ReplicaInput.Write> arrived) {
         if (waiting.isEmpty()) return arrived;
         Stream<ReplicaInput.Write> queued = takeAll().stream().flatMap(its -> its.write().stream());

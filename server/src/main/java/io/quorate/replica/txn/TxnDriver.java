@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  */
 public final class TxnDriver {
 
-    /** The timeout of the voting phase. It is below the client's, so the client sees the abort. */
+    /** The voting phase's timeout. It is shorter than the client's, so the abort is reported. */
     public static final long VOTE_NANOS_MAX = 3_000_000_000L;
 
     /** How often completed transactions are removed in a batch, and failed steps are retried. */
@@ -50,7 +50,7 @@ public final class TxnDriver {
     /** How much memory the transactions of all groups may take before new ones are refused. */
     private static final long OPEN_BYTES_MAX = 16 << 20;
 
-    /** The least memory counted per transaction, so that at most 2,048 fit the memory limit. */
+    /** Each transaction is charged at least this much memory, so at most 2,048 can be open. */
     private static final long TXN_BYTES_MIN = 8 << 10;
 
     /** The most bytes of transaction results that one run of the driver reads from the store. */
@@ -147,8 +147,9 @@ public final class TxnDriver {
 
     /**
      * Stops a group from starting cross-group transactions on this node for a time. Replaces any
-     * earlier pause. Returns how many transactions that the group coordinates are incomplete; those
-     * whose first log entry is not applied yet together count as one.
+     * earlier pause. Returns the number of incomplete transactions that the group coordinates. The
+     * number is 1 higher if any further transactions still wait for their first log entry to be
+     * applied.
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -224,8 +225,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Removes transactions one timer tick after they complete. A client may be waiting for the
-     * result at a former leader, which needs that tick to read the result and respond.
+     * Removes transactions one timer tick after they complete. The delay is for a client that still
+     * waits at a former leader: that node needs the tick to read the result and respond.
      */
     private void close(Group group) {
         Set<TxnId> earlier = group.complete;
@@ -251,8 +252,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Responds to the callers of complete transactions. Returns false if this run has reached its
-     * limit on the bytes of results that it reads.
+     * Responds to the callers of complete transactions. One run of this driver may read only a
+     * limited number of bytes of results. Returns false if that limit is reached.
      */
     private boolean respond(long nowNanos) {
         for (int left = callers.size(); left > 0; left--) {
@@ -301,7 +302,7 @@ public final class TxnDriver {
         return callers.size();
     }
 
-    /** The transactions that are not complete or still have locks, by their ids. */
+    /** The cross-group transactions that are incomplete or still hold locks, sorted by id. */
     public List<TxnStatus> open() {
         long nowNanos = host.nowNanos();
         Map<TxnId, TxnStatus> open = new TreeMap<>();
@@ -330,8 +331,9 @@ public final class TxnDriver {
     }
 
     /**
-     * Describes a transaction that this node knows only from the locks it holds. Either its
-     * coordinator has aborted it, or this node's replica of the coordinator group lags.
+     * Describes a transaction that this node knows of only because the transaction holds locks.
+     * Either the coordinator has aborted the transaction, or this node's replica of the coordinator
+     * group lags.
      */
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
         Optional<TxnTable> table = state(id.coordinator()).map(KeyValueMachine::txns);
@@ -346,8 +348,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Receives the outcome of a cross-group transaction's first log entry. If that entry has only
-     * begun the transaction, the caller's response waits until the transaction completes.
+     * Receives the outcome of a cross-group transaction's first log entry. If that entry leaves the
+     * transaction open, the response to the caller is delayed until the transaction completes.
      */
     private final class Beginning implements WriteCallback {
 

@@ -104,8 +104,8 @@ final class TxnPlanner {
     }
 
     /**
-     * Whether a participating group is ready to vote. It needs a recent enough cluster version and
-     * permissions, which reach it shortly after they reach group 1.
+     * Whether a participating group is ready to vote. The group must have caught up with the
+     * cluster version and the permissions. It learns both shortly after group 1 does.
      */
     private static boolean mayVote(KeyValueMachine participant, Transaction txn) {
         return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS
@@ -141,7 +141,10 @@ final class TxnPlanner {
                                 .allMatch(part -> hasFinished(part.group(), txn.id())));
     }
 
-    /** The response to a complete transaction; only "done" if this node lacks a group's results. */
+    /**
+     * The response to a committed or aborted transaction. If it committed but this node lacks some
+     * group's results, the response says only that the transaction took effect.
+     */
     Outcome response(Transaction txn) {
         if (txn.decision().orElseThrow() instanceof Decision.Abort(Outcome response))
             return response;
@@ -175,9 +178,9 @@ final class TxnPlanner {
     }
 
     /**
-     * The log entries that make a participant drop its records of transactions that their
-     * coordinators have finished, one entry per coordinator. A participant never aborts by itself,
-     * however long a coordinator is silent.
+     * The log entries that make a participant drop its records of finished transactions. There is
+     * one entry per coordinator. Only the coordinator finishes a transaction: a participant never
+     * aborts by itself, however long the coordinator is silent.
      *
      * @param worthIt selects the records that justify a log entry. That entry also drops the
      *     records of the same coordinator's other finished transactions
@@ -198,8 +201,9 @@ final class TxnPlanner {
     }
 
     /**
-     * The transactions that the coordinator of {@code id} still has open with a participant. Empty
-     * unless {@code id} is known to be closed: aborted, or finished by every group.
+     * If transaction {@code id} is closed, returns the transactions that its coordinator still has
+     * open with this participant. Closed means aborted, or finished by every group. Empty if this
+     * node does not know {@code id} to be closed.
      */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);

@@ -3,8 +3,8 @@ package io.quorate.replica.txn;
 import java.util.List;
 
 /**
- * A node's statistics on cross-group transactions. It counts those that it has reported to their
- * callers as committed, or as aborted after they had begun.
+ * A node's statistics on cross-group transactions. {@code committed} and {@code aborted} count the
+ * outcomes that this node reported to callers. A transaction that never began is not counted.
  */
 public record TxnStats(List<TxnStatus> open, long committed, long aborted) {
 

@@ -14,7 +14,7 @@ import java.util.SequencedSet;
  */
 final class LaggingWatchers {
 
-    /** The most watches served from one page of changes, to bound messages per loop iteration. */
+    /** The most watches that share one page of changes. Bounds the messages per loop iteration. */
     private static final int SHARING_MAX = 512;
 
     /** One in this many pages goes to the watch that has waited longest, so that none starves. */

@@ -47,7 +47,7 @@ final class RecentChanges {
         while (bytes > bytesMax) drop();
     }
 
-    /** Drops this group's oldest changes while all groups' buffers total over the node's limit. */
+    /** Drops this group's oldest changes while all groups together exceed the node's limit. */
     void shrinkToShare() {
         share.hold(bytes());
         long allowed = share.retainLimit();

@@ -121,7 +121,7 @@ public final class WatchHub {
         return behind.size() + readingWatches;
     }
 
-    /** Starts recording events for the first watch. Without watches, none are recorded. */
+    /** Starts recording events when the first watch opens. Without watches, none are recorded. */
     private void begin() {
         state.events().enable();
         rightsVersion = state.accounts().version();
@@ -446,8 +446,8 @@ public final class WatchHub {
         }
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
-        // The watch still needs changes older than the in-memory buffer. Queue it for the next
-        // store read right away, so that it stays with the other watches that share its reads.
+        // The watch still needs changes that are older than the in-memory buffer. Queue it at once
+        // for the next store read, so that it keeps sharing reads with the other lagging watches.
         else if (!recent.covers(watcher.next)) await(watcher, WaitState.FOR_A_READ);
         else queue(watcher);
     }

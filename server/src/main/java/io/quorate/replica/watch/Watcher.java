@@ -23,8 +23,8 @@ final class Watcher {
     }
 
     /**
-     * A watch with long keys counts as several against the node's limit on watches: one more for
-     * every this many bytes in its start and end keys.
+     * A watch with long keys counts as several watches toward the node's limit. The extra count is
+     * the size of its start and end keys, divided by this many bytes.
      */
     private static final int BYTES_PER_WEIGHT = 2 << 10;
 
@@ -64,7 +64,7 @@ final class Watcher {
         this.sink = sink;
     }
 
-    /** How many watches this one counts as toward the node's limit. Long keys make it several. */
+    /** This watch's cost against the node's watch limit: 1, or more if its keys are long. */
     int weight() {
         return 1 + (filter.span().from().size() + filter.span().to().size()) / BYTES_PER_WEIGHT;
     }

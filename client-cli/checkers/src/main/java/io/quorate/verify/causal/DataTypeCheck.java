@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 
 /**
  * Checks the history of counters or of sets in a quorum keyspace. An operation must see an earlier,
- * completed one if their quorums overlap: together they used more replicas than the replication
- * factor. A write also counts as a read of the replicas that it wrote to.
+ * completed one if their quorums overlap. Quorums overlap if their sizes add up to more than the
+ * replication factor. A write also counts as a read of the replicas that it wrote to.
  *
- * <p>For a set, a put adds the element in its value. A delete removes the element in its value, or
- * all if the value is empty. For a counter, each put adds a different power of 4 (see {@link
- * #amount}), so a sum shows which increments it includes, and how often.
+ * <p>For a set, a put adds the element given as its value. A delete removes the element given as
+ * its value, or all elements if the value is empty. For a counter, each put adds a different power
+ * of 4 (see {@link #amount}). So a sum shows which increments it includes, and how often.
  */
 public final class DataTypeCheck {
 
@@ -51,7 +51,7 @@ public final class DataTypeCheck {
         return 1L << (2 * number);
     }
 
-    /** Checks that each increment counts exactly once, until a delete that saw it removes it. */
+    /** Checks that each increment counts exactly once, unless a delete has seen and removed it. */
     public static Verdict ofCounters(Collection<Access> history, int copies) {
         return check(history, copies, true);
     }
@@ -122,9 +122,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Whether a read of a counter may legally include increments that this delete removed. It may
-     * if it can see an increment or another delete that was concurrent with this delete. Such a
-     * write can bring back a replica's count from before the delete.
+     * Whether a read of a counter may legally include increments that the given delete removed.
+     * That is legal if the read may have seen a write (an increment or another delete) concurrent
+     * with the delete. Such a write can bring back a replica's count from before the delete.
      */
     private boolean isOverruled(Access delete, Access read) {
         if (!isCounter) return false;

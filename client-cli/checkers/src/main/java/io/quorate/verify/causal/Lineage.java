@@ -45,8 +45,9 @@ final class Lineage {
     }
 
     /**
-     * The values known to be overwritten once this operation is done: those that a put replaced,
-     * and all that the values it saw had replaced, directly or indirectly.
+     * The values known to be overwritten once this operation is done. A write overwrites the values
+     * that it saw. For reads and writes alike, the result also has all ancestors of the values
+     * seen.
      */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());

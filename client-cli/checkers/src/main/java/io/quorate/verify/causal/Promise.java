@@ -10,7 +10,7 @@ import java.util.Locale;
 public enum Promise {
     /** A read returns only values that were put, and never both a value and its replacement. */
     EXACT_SIBLINGS,
-    /** A read reflects each earlier write whose quorum must overlap the read's: R + W exceeds N. */
+    /** A read sees an earlier write if the read's R plus the write's W exceeds N. */
     QUORUMS_MEET,
     /**
      * After a read from a majority of replicas has completed, every later read from at least as
@@ -21,7 +21,7 @@ public enum Promise {
     READ_YOUR_WRITES,
     /** A read reflects the earlier reads of its session. */
     MONOTONIC_READS,
-    /** Once a session reads a value, its reads reflect the earlier writes of the value's writer. */
+    /** A session that has read a value also sees all earlier writes by that value's writer. */
     MONOTONIC_WRITES,
     /** After a session reads a value, its reads reflect what that value's writer had read. */
     WRITES_FOLLOW_READS;
@@ -30,8 +30,8 @@ public enum Promise {
      * Whether this consistency guarantee requires {@code read} to reflect {@code other}, an
      * earlier, completed operation on the same key.
      *
-     * @param observedNanos when the latest put began that the reader's session has seen from the
-     *     session of {@code other}
+     * @param observedNanos the start time of a put by {@code other}'s session: the latest such put
+     *     that the reader's session has seen
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

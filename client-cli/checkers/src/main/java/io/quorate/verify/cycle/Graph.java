@@ -36,8 +36,8 @@ final class Graph {
     }
 
     /**
-     * Adds an edge, unless either transaction failed. {@link Versions} reports reads of failed
-     * transactions, without a cycle.
+     * Adds an edge, unless either transaction failed. Reading a failed transaction's write is an
+     * anomaly that needs no cycle, and {@link Versions} reports it.
      */
     private void add(int one, int other, Kind kind, String why) {
         if (one < 0 || other < 0 || one == other) return;

@@ -60,7 +60,7 @@ record Transaction(Operation operation, List<Step> steps) {
                 .toList();
     }
 
-    /** The reads that show only others' writes: this transaction's first access to each list. */
+    /** The reads that are this transaction's first access to a list, so show none of its writes. */
     List<Step.Reads> readsOfOthers() {
         Set<String> used = new HashSet<>();
         List<Step.Reads> reads = new ArrayList<>();

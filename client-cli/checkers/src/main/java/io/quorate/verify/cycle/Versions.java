@@ -101,7 +101,7 @@ final class Versions {
         add("G1b: intermediate read", why, writer.get().operation(), reader);
     }
 
-    /** A transaction's read must show its earlier read of the list and its appends since then. */
+    /** Checks that each read of a list agrees with the transaction's earlier reads and appends. */
     private void checkInternal(Transaction transaction) {
         Map<String, List<String>> expected = new HashMap<>();
         Map<String, List<String>> ownSoFar = new HashMap<>();

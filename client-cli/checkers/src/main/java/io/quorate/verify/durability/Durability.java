@@ -28,8 +28,8 @@ public final class Durability {
     private Durability() {}
 
     /**
-     * Checks a last scan of all pairs of every replica, given by the replica's name. The history
-     * must hold all operations that these replicas ever received.
+     * Checks the final scans of the replicas. {@code scans} maps each replica's name to all its
+     * keys and values. The history must hold all operations that these replicas ever received.
      */
     public static Verdict check(History history, SortedMap<String, List<Response.Pair>> scans) {
         Durability check = new Durability();

@@ -21,9 +21,9 @@ import java.util.TreeSet;
 
 /**
  * Checks sets that only grow: the keys of a range that are put once each, or the elements of a
- * list. Every read that began after an element was acknowledged must show it. If the last read does
- * not show it either, the element is lost; otherwise that read was stale. The time is proportional
- * to elements times reads.
+ * list. A read must show every element that was acknowledged before the read began. If a read
+ * misses an element that the final read shows, that read was stale. If the final read misses the
+ * element too, the element is lost. The check takes time proportional to elements times reads.
  */
 public final class SetCheck {
 

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The model of an append-only list. The longest list in any response fixes the order of its appends
- * in every linearization. The state is therefore a prefix of that list, and an append that is not
- * next in it is rejected. Appends that no response shows come after all of these, in any order.
+ * The model of an append-only list. The longest list in any response fixes the order of the appends
+ * that it shows. So the model's state is a prefix of the longest list, and the model accepts only
+ * the append of that list's next element. Appends that no response shows come last, in any order.
  */
 public final class AppendList implements Model<AppendList.Prefix> {
 
     /**
      * The state of the list during the linearizability search.
      *
-     * @param size the list's length. Appended elements that no read ever returned add only 1 to it,
-     *     however many there are
+     * @param size the list's length, capped at one more than the longest list that any read
+     *     returned
      * @param last the list's last element; empty if there is none
      */
     public record Prefix(int size, String last) {

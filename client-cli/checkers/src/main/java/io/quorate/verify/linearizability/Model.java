@@ -15,8 +15,9 @@ public interface Model<S> {
     S initial();
 
     /**
-     * The state after an operation; empty if it cannot have this response in this state. The
-     * outcome is ok or unknown; an unknown one is assumed to take effect here, with any response.
+     * The state after an operation; empty if the operation cannot give its response in {@code
+     * state}. The operation's outcome is either ok or unknown. If it is unknown, the operation is
+     * assumed to take effect now, and any response is allowed.
      */
     Optional<S> step(S state, Operation operation);
 
@@ -26,7 +27,7 @@ public interface Model<S> {
      */
     Optional<String> name(S state);
 
-    /** If only one state can explain the operation's response, the {@link #name} of that state. */
+    /** The {@link #name} of the only state that can explain the response; otherwise empty. */
     Optional<String> nameNeeded(Operation operation);
 
     /**

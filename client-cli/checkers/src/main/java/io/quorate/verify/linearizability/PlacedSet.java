@@ -2,8 +2,8 @@ package io.quorate.verify.linearizability;
 
 /**
  * A bit set of the operations that the search has linearized. The search goes roughly in invocation
- * order, so a compact form is enough to store and compare: the number of leading all-ones words,
- * then the remaining words up to the last nonzero one.
+ * order, so the set is mostly ones followed by zeros. Its compact form, for storing and comparing,
+ * is the number of leading all-ones words plus the remaining words, without trailing zero words.
  */
 final class PlacedSet {
 

@@ -16,9 +16,10 @@ import java.util.Map;
 record Problem(List<Operation> bound, List<Operation> open) {
 
     /**
-     * Builds the problem from all operations of a key. Drops failed operations, and reads with an
-     * unknown outcome. Also drops a write with an unknown outcome if no response shows its value,
-     * and its effect could not show in any other way. That does not change the verdict.
+     * Builds the linearizability search's input from all operations of a key. Drops failed
+     * operations, and reads with an unknown outcome. Also drops a write with an unknown outcome if
+     * no response could have revealed its effect, through its value or otherwise. Dropping these
+     * operations does not change the verdict.
      */
     static Problem of(Model<?> model, List<Operation> operations) {
         List<Operation> bound = new ArrayList<>();

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Prunes the linearizability search. Many states of a key occur only once, such as a value that
- * only one put stores. This class counts the operations that need such a state and are not
- * linearized yet. The search must not leave the state while that count is above zero.
+ * Prunes the linearizability search. Many states of a key can occur only once, such as a value that
+ * only one put stores. For each such state, this class counts the operations that must observe it
+ * and are not linearized yet. The search must not move on from the state while that count is above
+ * zero.
  */
 final class Readers<S> {
 
@@ -46,8 +47,8 @@ final class Readers<S> {
     }
 
     /**
-     * Whether the step from {@code before} to {@code after} leaves a state that cannot recur,
-     * although an operation that is not linearized yet needs that state.
+     * Whether this step of the search is a dead end. It is if the state {@code before} can never
+     * recur after the step, but an operation that is not yet linearized needs that state.
      */
     boolean areLeftBehind(S before, S after) {
         if (before.equals(after)) return false;

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 /**
  * The model of a key with get, put, delete and conditional put. {@link #ofValues} compares only
  * values. {@link #ofRevisions} also compares the revisions in responses, and supports conditions on
- * them.
+ * revisions.
  *
- * <p>The revision of a put with an unknown outcome is known once a response shows its value, if no
- * other operation stored the same value. A value that no response shows has revision 0, which
- * matches any revision.
+ * <p>A put with an unknown outcome reports no revision. The model learns that revision from a
+ * response that shows the put's value, unless another operation stored the same value. If no
+ * response shows the value, the put gets revision 0, which matches any revision.
  */
 public final class Register implements Model<Cell> {
 
@@ -174,9 +174,9 @@ public final class Register implements Model<Cell> {
     }
 
     /**
-     * Whether a write whose value nobody read has left no other trace. That holds only if all
-     * operations are gets and puts: a delete or a conditional put can reveal that an earlier write
-     * took effect, without returning its value.
+     * Whether a write is undetectable if no read returned its value. That holds only if all
+     * operations are gets and puts. A delete or a conditional put can reveal that an earlier write
+     * took effect, without returning that write's value.
      */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {

@@ -38,8 +38,9 @@ final class Search<S> {
     }
 
     /**
-     * A search state: the placed operations, the model's state, and the last placed operation if
-     * its outcome is unknown.
+     * A state of the search. {@code placed} has the operations linearized so far, and {@code state}
+     * is the model's state after them. {@code lastOpen} is the last of these operations, if its
+     * outcome is unknown.
      */
     @SuppressWarnings("ArrayRecordComponent") // equals and hashCode read its elements
     private record Configuration(long[] placed, Object state, int lastOpen) {
@@ -58,7 +59,7 @@ final class Search<S> {
         }
     }
 
-    /** To explain a violation, this many last operations of the longest valid order are kept. */
+    /** How many final operations of the longest valid order are kept to explain a violation. */
     private static final int TAIL = 12;
 
     private static final int HEAD = 0;
@@ -132,7 +133,10 @@ final class Search<S> {
         return event % 2 == 1;
     }
 
-    /** For each operation of unknown outcome, the index of the previous equal request, or -1. */
+    /**
+     * For each operation with an unknown outcome, the index of the previous such operation that
+     * made the same request; -1 if there is none.
+     */
     private static int[] twins(List<Operation> open) {
         Map<Object, Integer> last = new HashMap<>();
         int[] twins = new int[open.size()];
@@ -198,8 +202,9 @@ final class Search<S> {
     }
 
     /**
-     * Extends the linearization by one operation with an unknown outcome. Takes the first from
-     * index {@code from} on that was invoked by the time {@code before} and that the model allows.
+     * Appends one operation with an unknown outcome to the linearization. Searches from index
+     * {@code from}, and takes the first operation that the model allows. The operation must have
+     * been invoked no later than {@code before}.
      */
     private boolean placeNextOpen(int from, long before) {
         for (int i = from; i < twins.length; i++) {
@@ -219,7 +224,7 @@ final class Search<S> {
         return false;
     }
 
-    /** The state after one more operation; empty if the model rejects it or it is pruned. */
+    /** The state after operation {@code next}; empty if the model or a pruning rule rejects it. */
     private Optional<S> stepped(int next) {
         steps++;
         Optional<S> after = model.step(state, operation(next));
@@ -231,11 +236,11 @@ final class Search<S> {
     }
 
     /**
-     * Whether the search can skip the order "{@code open}, then {@code next}", where {@code open}
-     * is a write with an unknown outcome. It can if {@code next} is also valid without that write,
-     * and overwrites it or commutes with it. Another branch, which tries {@code next} first, then
-     * reaches the same state. Two commuting writes with unknown outcomes are tried only in the
-     * order in which they were invoked.
+     * Whether the search can skip the order "{@code open}, then {@code next}". {@code open} is a
+     * write with an unknown outcome. The order is redundant if {@code next} is also valid without
+     * that write, and either overwrites the write or commutes with it. The branch that tries {@code
+     * next} first then reaches the same state. If both are commuting writes with unknown outcomes,
+     * only the order of their invocations is tried.
      */
     private boolean couldPrecede(int open, int next, S after) {
         steps++;

@@ -35,8 +35,8 @@ public final class FenceOrder {
     }
 
     /**
-     * The value that a client writes with the fencing token of a lock that it knows it no longer
-     * holds. A correct store refuses that write.
+     * The value that a client writes when it deliberately uses the fencing token of a lock that it
+     * no longer holds. A correct store refuses that write.
      */
     public static String afterEnd(long fence) {
         return ENDED + fence;

@@ -14,19 +14,19 @@ import java.util.Map;
 
 /**
  * Speeds up the linearizability search by giving the operations non-overlapping time intervals, in
- * the order of their revisions. A write comes before the reads of its revision. A write with an
- * unknown revision begins after all operations that completed before its call, and never ends. The
- * search then only has to order those writes.
+ * the order of their revisions. A write comes before the reads at its revision. A write with an
+ * unknown revision gets an interval with no end. That interval starts after all operations that
+ * completed before the write was called. The search then only has to order such writes.
  *
- * <p>Use this only for a history whose revisions agree with real time. Then a valid order of the
- * narrowed operations is also one of the original ones.
+ * <p>Use this only for a history whose revisions agree with real time. Then an order that is valid
+ * for the narrowed operations is also valid for the original operations.
  */
 final class IntervalNarrower {
 
     /**
-     * An operation's sort key. Within one revision, the write that created the revision has rank 0,
-     * and reads of it have rank 1. Rank 2 is for a write whose own revision is unknown, but which
-     * began after a client saw this revision.
+     * An operation's sort key: its revision, then its rank. The write that created the revision has
+     * rank 0. A read at that revision has rank 1. A write whose own revision is unknown has rank 2
+     * if it began after a client saw this revision.
      */
     private record Place(int id, long revision, int rank) {}
 
@@ -50,8 +50,8 @@ final class IntervalNarrower {
     }
 
     /**
-     * Returns the operation with its narrowed time interval. The operation may also be the part of
-     * a range read or transaction that concerns one key.
+     * Returns the operation with its narrowed time interval. The argument may be a whole operation,
+     * or just one key's part of a range read or transaction.
      */
     Operation of(Operation operation) {
         Long invoked = times.get(operation.id());
@@ -70,7 +70,7 @@ final class IntervalNarrower {
                 outcome);
     }
 
-    /** The outcome. An unknown put counts as successful if a read has revealed its revision. */
+    /** The outcome. A put with an unknown outcome counts as ok if a read has shown its revision. */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);
         boolean isPut = operation.invocation() instanceof Invocation.Put;

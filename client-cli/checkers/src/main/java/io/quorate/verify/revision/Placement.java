@@ -30,7 +30,7 @@ final class Placement {
     private final List<Operation> completed;
     private final Map<Stored, Operation> unknownPuts;
 
-    /** The operations that returned a higher revision than any before, keyed by completion time. */
+    /** By completion time, each operation that returned a higher revision than all earlier ones. */
     private final NavigableMap<Long, Operation> highest = new TreeMap<>();
 
     Placement(History history) {
@@ -54,7 +54,7 @@ final class Placement {
         }
     }
 
-    /** The puts with an unknown outcome whose key and value no other operation stores. */
+    /** The puts with an unknown outcome that wrote a key-value pair unique in the history. */
     private static Map<Stored, Operation> unknownPuts(History history) {
         Map<Stored, Operation> unknown = new HashMap<>();
         Set<Stored> seen = new HashSet<>();
@@ -117,7 +117,7 @@ final class Placement {
         }
     }
 
-    /** Whether an operation is a write with an unknown outcome whose revision no response shows. */
+    /** Whether an operation is a write whose outcome and revision are both unknown. */
     boolean isUnplaced(Operation operation) {
         return operation.isUnknown() && operation.mayHaveWritten() && revisionOf(operation) < 0;
     }

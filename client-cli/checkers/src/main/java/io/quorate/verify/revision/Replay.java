@@ -45,7 +45,7 @@ final class Replay {
         }
     }
 
-    /** Replays by revision: a write, then the reads of its revision in their original order. */
+    /** Replays in revision order: each write, then the reads that saw it, in history order. */
     void run() {
         if (!unplaced.isEmpty()) findLongestLists();
         List<Operation> placed = new ArrayList<>();
@@ -105,10 +105,10 @@ final class Replay {
     }
 
     /**
-     * Whether to leave an unexplained response to the linearizability search. That is needed if the
-     * key has conditional puts with unknown outcomes, which one replay cannot resolve. False for a
-     * get that no write can explain: the search skips non-linearizable reads, so it could miss that
-     * anomaly.
+     * Whether to leave a response that this replay cannot explain to the linearizability search.
+     * True if the key has conditional puts with unknown outcomes, because one replay cannot decide
+     * which of them took effect. But always false for a get whose result no write can explain. The
+     * search skips non-linearizable reads, so it could miss that anomaly.
      */
     private boolean isDoubtful(Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Get get && !mayShow(operation, get, response, upTo)) {
@@ -125,8 +125,9 @@ final class Replay {
     }
 
     /**
-     * Whether a get could return this response. It must match the last write whose revision is
-     * known, or a write whose revision is unknown and may be later.
+     * Whether a get could return this response. The response must match the last write with a known
+     * revision. It may instead match a write with an unknown revision, if that write could be
+     * newer.
      */
     private boolean mayShow(Operation operation, Invocation.Get get, Response response, long upTo) {
         if (certain.explains(get, response, 0, 0)) return true;
@@ -185,7 +186,7 @@ final class Replay {
         return unknown.invoked() < operation.completed() && placement.isFreeBetween(after, upTo);
     }
 
-    /** Applies the unknown-outcome appends that reads of the list show to precede this step. */
+    /** Applies appends with an unknown outcome, if list reads show them to precede this step. */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {
         String key = step.onlyKey().orElse("");
@@ -212,7 +213,10 @@ final class Replay {
     /** A possible state of a key, and the writes with an unknown outcome that produce it. */
     private record Reached(Optional<Response.Found> row, List<Operation> used) {}
 
-    /** Tries to explain a response by applying the fewest unknown-outcome writes just before it. */
+    /**
+     * Tries to explain a response by assuming that some writes with unknown outcomes took effect
+     * just before it. Assumes as few such writes as possible.
+     */
     private boolean isExplainedByUnknowns(
             Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Range range && response instanceof Response.Pairs pairs) {

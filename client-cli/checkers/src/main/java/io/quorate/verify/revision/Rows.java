@@ -99,7 +99,7 @@ final class Rows {
         return end.isEmpty() ? values.tailMap(start, true) : values.subMap(start, true, end, false);
     }
 
-    /** Splits the response to a range into one response for each key, returned or not. */
+    /** Splits a range response into one response for each key. An omitted key counts as absent. */
     Map<String, Response> keyByKey(Invocation.Range range, Response.Pairs reply) {
         Map<String, Response> returned = new TreeMap<>();
         for (String key : within(range.start(), range.end()).keySet()) {
@@ -148,7 +148,7 @@ final class Rows {
         }
     }
 
-    /** Adopts the state that a wrong read returned, so that one fault is reported only once. */
+    /** Adopts the state that an incorrect read returned, so that a fault is reported only once. */
     void believe(Invocation step, Response response) {
         if (step instanceof Invocation.Get get) {
             if (response instanceof Response.Found found) values.put(get.key(), found);

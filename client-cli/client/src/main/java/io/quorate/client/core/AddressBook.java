@@ -25,10 +25,10 @@ final class AddressBook {
     private final String[] nodes = new String[Routing.ADDRESSES_MAX];
     private final int configured;
 
-    /** The value of {@link #mentions} when each endpoint last answered or a member named it. */
+    /** Per endpoint, the clock {@link #mentions} when it last answered or a member named it. */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /** For each endpoint, the value of the logical clock {@code mentions} when it was added. */
+    /** When each endpoint was added, as a value of the logical clock {@code mentions}. */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;
@@ -36,7 +36,7 @@ final class AddressBook {
     /** A bit for each endpoint that did not answer its last request. */
     private long silent;
 
-    /** A bit for each endpoint that is an alias of a configured one, such as an IP of its name. */
+    /** A bit for each alias of a configured endpoint, such as an IP that its name resolves to. */
     private long alsoGiven;
 
     /** A bit for each endpoint that belongs to another cluster. */

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 
 /**
  * Tracks how long a cache stays within its staleness bound. A linearizable read returns a revision
- * that includes all writes from before it was sent. Once the cache has reached that revision, it is
- * valid for the length of the bound, counted from when the read was sent.
+ * that includes every write completed before the read was sent. Once the cache reaches that
+ * revision, the cache is valid until the read's send time plus the bound.
  */
 public final class CacheLease {
 
@@ -35,7 +35,7 @@ public final class CacheLease {
         this.reached = revision;
     }
 
-    /** Records the revision that a linearizable read returned. Call in the order of sending. */
+    /** Records the revision that a linearizable read returned. Record reads in the order sent. */
     public void renew(Moment sent, long revision) {
         ahead.add(new Renewal(sent, revision));
         reach(reached);

@@ -25,8 +25,9 @@ public final class CallMachine {
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
-     * A write is not retried in the last tenth of its timeout; this constant caps that period. So
-     * late a retry would probably time out, and turn a definite failure into an unknown outcome.
+     * Caps the period before a write's deadline in which the write is not retried. That period is a
+     * tenth of the timeout, up to this cap. A retry that late would probably time out, and turn a
+     * definite failure into an unknown outcome.
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
@@ -73,7 +74,7 @@ public final class CallMachine {
     private Reason lastReason = Reason.DEADLINE_PASSED;
     private final EndpointErrors errors = new EndpointErrors();
 
-    /** Creates a call whose endpoints the routing chooses. The deadline uses the steps' clock. */
+    /** Creates a call, routed by {@code routing}. The deadline is on the clock of {@code step}. */
     public CallMachine(Routing routing, CallKind kind, long deadlineNanos) {
         this.routing = routing;
         this.kind = kind;
@@ -138,7 +139,7 @@ public final class CallMachine {
         return sendToNext(now);
     }
 
-    /** For a write with this timeout: how long before the deadline the client stops retrying it. */
+    /** The length of the final part of a write's timeout, in which the client no longer retries. */
     static long noRetryNanos(long timeNanos) {
         return Math.min(LAST_WORDS_NANOS_MAX, Math.max(0, timeNanos) / NO_RETRY_FRACTION);
     }
@@ -320,9 +321,10 @@ public final class CallMachine {
     }
 
     /**
-     * Updates the reason that the call reports if it fails, after an attempt got no response. The
-     * reason is UNREACHABLE only if no attempt reached a member. A member's earlier rejection stays
-     * the reason, unless the call has resolved it by following a redirect or by signing in.
+     * After an attempt got no response, updates the failure reason that the call would report. The
+     * reason is UNREACHABLE only if no attempt reached a member. If a member rejected an earlier
+     * attempt, that rejection stays the reason, unless the call has since followed the redirect or
+     * signed in.
      */
     private void noteSilence(Sent sent, Reason silence) {
         hasConnected |= sent == Sent.MAYBE;
@@ -353,10 +355,11 @@ public final class CallMachine {
     }
 
     /**
-     * Decides whether to abandon an attempt that has no response yet. An unconnected attempt is
-     * abandoned for another endpoint, and its connection continues in the background. Once
-     * connected, a write waits until its deadline, and a read until its read timeout. If no member
-     * has responded and all other endpoints were tried, a read waits until its deadline too.
+     * Decides whether to abandon an attempt that has no response yet. If the attempt is still
+     * connecting, the call moves to another endpoint, while the connecting goes on in the
+     * background. Once connected, a write waits until the call's deadline, and a read only until
+     * the read timeout. But a read also waits until the deadline if all other endpoints were tried
+     * and no member has responded.
      */
     private List<Effect> stillSilent(long now, Sent sent) {
         if (sent == Sent.MAYBE) noteSilence(sent, Reason.DEADLINE_PASSED);
@@ -378,9 +381,9 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // Each unanswered attempt doubles the read timeout, except the first one through a load
-        // balancer. The retry may reach the same unresponsive member, and would then wait twice as
-        // long.
+        // Each unanswered attempt doubles the read timeout. The exception is the first such attempt
+        // through a load balancer: the retry may reach the same unresponsive member, and should not
+        // wait twice as long for it.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();
@@ -406,8 +409,9 @@ public final class CallMachine {
     }
 
     /**
-     * The call's outcome after a rejection that is not retried. An aborted transaction is certainly
-     * not done: the abort is recorded under the exactly-once number that all attempts share.
+     * The call's outcome after a rejection that is not retried. If a transaction was aborted, no
+     * attempt can have taken effect. All attempts share one exactly-once sequence number, and the
+     * cluster records the abort under that number.
      */
     private Outcome finalOutcome(Input.Refused refused) {
         return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();

@@ -9,7 +9,10 @@ public sealed interface Effect {
     /** End the current attempt. The client's I/O code still reports how it ended. */
     record Abandon() implements Effect {}
 
-    /** Nothing to do before {@link CallMachine#dueNanos()} or {@link Input.LeaderFound}. */
+    /**
+     * Tells the caller to wait until {@link CallMachine#dueNanos()}, or until an {@link
+     * Input.LeaderFound} arrives.
+     */
     record Wait(long nanos) implements Effect {}
 
     /** Tell every waiting call of this client that the leader is found. */

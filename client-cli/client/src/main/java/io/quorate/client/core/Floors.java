@@ -38,7 +38,7 @@ public record Floors(
     /** For a new session, which has read and written nothing and so needs no minimum revision. */
     public static final Floors NONE = new Floors(0, 0, new TreeMap<>(), new TreeMap<>());
 
-    /** The highest revisions that a read showed and a write made in one group; 0 if none yet. */
+    /** In one group, the highest revisions that a session has read and written; 0 if none yet. */
     public record Floor(long read, long write) {
 
         static final Floor NONE = new Floor(0, 0);
@@ -143,8 +143,9 @@ public record Floors(
     }
 
     /**
-     * A copy without the minimum revisions (floors) of deleted groups and quorum keyspaces. One
-     * counts as deleted if it is in the request's session token, but not in the response's.
+     * A copy without the minimum revisions (floors) of deleted groups and quorum keyspaces. A group
+     * or keyspace counts as deleted if the request's session token lists it and the response's
+     * token does not.
      *
      * @param sent the floors in the request's token
      * @param answered the floors in the response's token

@@ -15,8 +15,9 @@ public sealed interface Input {
     record PartArrived() implements Input {}
 
     /**
-     * The caller has received a page of a streamed response. Now the call is retried only if its
-     * credential is rejected. Its timeout is suspended until the caller asks for the next page.
+     * The caller has received a page of a streamed response. From now on, the call is retried only
+     * if the server rejects its credential. The timeout pauses until the caller asks for the next
+     * page.
      */
     record PageArrived() implements Input {}
 

@@ -31,8 +31,8 @@ final class PendingOperations<O> {
     }
 
     /**
-     * Whether a caller waits for a sent write that is not exactly-once. If the stream ended now,
-     * its outcome would be unknown.
+     * Whether a caller awaits a write that was sent without exactly-once protection. If the stream
+     * ended now, that write's outcome would be unknown.
      */
     boolean isPlainWriteAwaited() {
         return plainWritesAwaited > 0;
@@ -82,7 +82,7 @@ final class PendingOperations<O> {
         return next;
     }
 
-    /** Removes a timed-out or cancelled operation. One in flight stays until its result comes. */
+    /** Removes a timed-out or cancelled operation. If already sent, it stays until answered. */
     void dropped(Piped<O> operation) {
         if (!operation.isSent) {
             if (!waiting.remove(operation)) rejected.remove(operation);

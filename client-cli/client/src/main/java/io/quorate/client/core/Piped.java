@@ -90,8 +90,8 @@ public final class Piped<O> {
     }
 
     /**
-     * Marks the operation as one that later operations may overtake. If a cross-group transaction
-     * has locked its key, it then fails instead of holding them up.
+     * Allows later operations to overtake this one. If a cross-group transaction has locked this
+     * operation's key, this operation fails instead of delaying the later ones.
      */
     public void markAsIndependent() {
         isIndependent = true;

@@ -5,7 +5,7 @@ import java.util.List;
 /** What a pipeline asks its driver to do. {@code O} is the type of an operation. */
 public sealed interface PipelineEffect<O> {
 
-    /** Open a stream to this endpoint. Exactly one of Ended and Broken must follow at its end. */
+    /** Open a stream to this endpoint. Report its end with exactly one input: Ended or Broken. */
     record Open<O>(Endpoint to) implements PipelineEffect<O> {}
 
     /**

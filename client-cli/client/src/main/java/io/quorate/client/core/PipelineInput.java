@@ -6,7 +6,7 @@ public sealed interface PipelineInput<O> {
     /** The caller has submitted an operation, to take effect after all earlier ones. */
     record Submitted<O>(Piped<O> operation) implements PipelineInput<O> {}
 
-    /** The stream can take a batch. The answer is at most one {@link PipelineEffect.Send}. */
+    /** The stream can take a batch. This input causes at most one {@link PipelineEffect.Send}. */
     record Writable<O>() implements PipelineInput<O> {}
 
     /** The next result of the stream, from the member {@code node}: its operation is done. */
@@ -18,7 +18,7 @@ public sealed interface PipelineInput<O> {
     /** The server ended the stream. The operations that got no result did not take effect. */
     record Ended<O>(Input.Refused why) implements PipelineInput<O> {}
 
-    /** The driver has not begun the stream, because the client has no sign-in token yet. */
+    /** The stream could not be opened, because the client has no sign-in token yet. */
     record NotSignedIn<O>(Failure why) implements PipelineInput<O> {}
 
     /** The stream is broken, perhaps because of {@link PipelineEffect.Abandon}. */

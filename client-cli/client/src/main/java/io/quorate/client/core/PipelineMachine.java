@@ -93,8 +93,9 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * When to close an idle stream, or abandon a silent one. A stream is never abandoned while a
-     * caller waits for a write that cannot be retried, because its outcome would be unknown.
+     * When to close an idle stream, or abandon a stream that gets no responses. A stream is never
+     * abandoned while a caller waits for a write that cannot be retried. Abandoning it would leave
+     * that write's outcome unknown.
      */
     private long silenceEndsNanos() {
         boolean isIdle = state == State.OPEN && !pending.anyIsSent();
@@ -418,7 +419,7 @@ public final class PipelineMachine<O> {
         return List.of(new PipelineEffect.Abandon<>());
     }
 
-    /** Fails a timed-out operation. If the stream is unresponsive, later calls use another. */
+    /** Fails a timed-out operation. If the stream is unresponsive, new calls use another stream. */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
         if (operation.isCompleted) return List.of();
         if (!operation.isSent) return drop(operation, reasonFor(operation), errors.toString());
@@ -476,7 +477,10 @@ public final class PipelineMachine<O> {
         if (reason != Reason.UNREACHABLE) memberFoundNanos = now;
     }
 
-    /** An operation's failure reason: UNREACHABLE only if no member was reached since it began. */
+    /**
+     * Why an operation failed. UNREACHABLE becomes CONNECTION_LOST if the client has reached any
+     * member since the operation began.
+     */
     private Reason reasonFor(Piped<O> operation) {
         boolean hasLostMember =
                 lastReason == Reason.UNREACHABLE && memberFoundNanos >= operation.submittedNanos;

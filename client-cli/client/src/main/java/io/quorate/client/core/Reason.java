@@ -39,7 +39,7 @@ public enum Reason {
     NOT_HANDED_OVER(RetryAction.NONE),
     /** The request names a revision that does not exist yet. */
     FUTURE_REVISION(RetryAction.NONE),
-    /** The member did not catch up with the session in time. */
+    /** The member timed out before reaching the revision that the client's session requires. */
     BEHIND(RetryAction.NAMED_MEMBER),
     /** The session's token belongs to another cluster. */
     FOREIGN_TOKEN(RetryAction.NONE),
@@ -62,7 +62,7 @@ public enum Reason {
      * write with a lower number has not been applied yet.
      */
     SEQUENCE_SKIPPED(RetryAction.TIME),
-    /** The cluster has answered this write before, and has not kept the result. */
+    /** This write is a retry. The cluster already answered it, and no longer has the result. */
     ANSWER_NOT_KEPT(RetryAction.NONE),
     /** A compaction removed the requested history. */
     COMPACTED(RetryAction.NONE),

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * What a client knows about one group of its cluster: the leader, and how many calls wait for it.
- * All calls to the group share it, and all groups share the endpoints: the configured ones, and
- * those that members have named. Owned by one thread.
+ * What a client knows about one consensus group: its leader, and how many calls wait to retry. All
+ * calls to the group share this object. All groups share one list of endpoints, which holds the
+ * configured addresses and the addresses learned from members. Owned by one thread.
  */
 public final class Routing {
 
@@ -24,7 +24,7 @@ public final class Routing {
     /** The longest backoff before a call is retried, as long as few calls are backing off. */
     public static final long PAUSE_MAX_NANOS = 50_000_000L;
 
-    /** The longest backoff while many calls back off. It ends early when another call succeeds. */
+    /** The longest backoff if many calls are backing off. Another call's success cuts it short. */
     public static final long PAUSE_CROWDED_MAX_NANOS = 200_000_000L;
 
     /**
@@ -44,8 +44,9 @@ public final class Routing {
     static final long FORWARDING_NANOS_MAX = 30_000_000_000L;
 
     /**
-     * The connect timeout for an endpoint that did not answer its last request. It is short,
-     * because a name may have many stale addresses, and a call without a leader tries them all.
+     * The connect timeout for an endpoint that did not answer its last request. It is short because
+     * a DNS name may resolve to many stale addresses. A call that finds no leader tries each of
+     * them.
      */
     private static final long SILENT_CONNECT_TIMEOUT_NANOS = 50_000_000L;
 
@@ -84,7 +85,7 @@ public final class Routing {
     /** A bit for each endpoint that failed to serve its last request for this group. */
     private long avoided;
 
-    /** When calls next return to the first configured endpoint; empty before the first call. */
+    /** When the client next retries its first configured endpoint; empty before the first call. */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
     /**
@@ -104,7 +105,7 @@ public final class Routing {
     /** The node that answered the last write; empty if there was none. */
     private String lastWriter = "";
 
-    /** The leader that this client cannot reach, so that members forward calls to it; or none. */
+    /** The leader, if this client cannot reach it. Other members then forward the calls. */
     private LeaderHint unreachable = LeaderHint.NONE;
 
     /** Until this time, calls reach the leader through other members instead of directly. */
@@ -125,7 +126,7 @@ public final class Routing {
         this(addresses, random, successor -> {});
     }
 
-    /** Passes the new leader to {@code succeeded} when another member starts answering writes. */
+    /** {@code succeeded} is told the new leader when a different member starts answering writes. */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
         this(new AddressBook(addresses), random, succeeded);
     }
@@ -145,7 +146,7 @@ public final class Routing {
         return new Routing(book, random, itsSucceeded);
     }
 
-    /** Notes, for all groups, that the client has a password and can replace a rejected token. */
+    /** Notes that the client has a password, so calls to any group can renew a rejected token. */
     public void useTokens() {
         book.useTokens();
     }
@@ -169,9 +170,9 @@ public final class Routing {
     }
 
     /**
-     * Records the client addresses that a member reported for all members, by node id. They are
-     * used only when a configured endpoint is unresponsive or stays without a leader, because the
-     * client's network may need other addresses.
+     * Records all members' client addresses by node id, as one member reported them. These
+     * addresses may not work from the client's network. So the client uses them only when a
+     * configured endpoint is unresponsive or stays without a leader.
      */
     public void learnMembers(Map<String, String> addresses) {
         book.noteMembers(addresses);
@@ -193,8 +194,8 @@ public final class Routing {
 
     /**
      * If a configured endpoint is unresponsive, adds the members' advertised addresses as
-     * endpoints. If the member behind that endpoint has moved, its new address becomes an alias of
-     * that endpoint.
+     * endpoints. The unresponsive member may have moved. Its new address then becomes an alias of
+     * the configured endpoint.
      */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
@@ -371,9 +372,9 @@ public final class Routing {
     }
 
     /**
-     * Whether a redirect names a leader that this client cannot reach: the address is unknown or
-     * unresponsive, or leads back to the member that was asked. If so, the client asks members to
-     * forward its calls for a while, before it tries the leader's address again.
+     * Whether a redirect names a leader that this client cannot reach. That is so if the address is
+     * unknown or unresponsive, or leads back to the redirecting member. The client then asks
+     * members to forward its calls for a while, before it tries the leader's address again.
      */
     private boolean isOutOfReach(long nowNanos, Endpoint asked, Input.Refused refused) {
         if (refused.reason() != Reason.NOT_LEADER) return false;
@@ -389,7 +390,7 @@ public final class Routing {
         return true;
     }
 
-    /** The id and, if known, the address of the leader that has answered a forwarded call. */
+    /** A hint to the leader that answered a forwarded call: its id, and its address if known. */
     LeaderHint hintOf(String node) {
         return node.equals(unreachable.node())
                 ? unreachable
@@ -401,7 +402,7 @@ public final class Routing {
         return !unreachable.node().isEmpty() && nowNanos - forwardedUntilNanos < 0;
     }
 
-    /** Records that the member that answered a write leads. {@code asked} may have forwarded it. */
+    /** Records {@code node} as leader: it answered a write that was sent to {@code asked}. */
     void writeAnswered(Endpoint asked, long askedNanos, String node) {
         leaderlessNanos = OptionalLong.empty();
         if (!node.equals(unreachable.node())) unreachable = LeaderHint.NONE;
@@ -420,9 +421,9 @@ public final class Routing {
     }
 
     /**
-     * Records that a read succeeded, and prefers its endpoint for later reads. A linearizable read
-     * at the leader does not change the preference, since it went to that endpoint only because it
-     * leads.
+     * Records that a read succeeded, and prefers its endpoint for later reads. The exception is a
+     * linearizable read at the leader. Such a read had to go to the leader, so it does not change
+     * the preferred endpoint.
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
@@ -496,7 +497,7 @@ public final class Routing {
         }
     }
 
-    /** Adds a call to the count of those waiting to retry, and returns its backoff with jitter. */
+    /** Returns a call's backoff with jitter, and counts that call as waiting to retry. */
     long pauseNanos(int rounds) {
         long pause = PAUSE_MAX_NANOS;
         if (rounds < 8) pause = Math.min(pause, PAUSE_FIRST_NANOS << (rounds - 1));

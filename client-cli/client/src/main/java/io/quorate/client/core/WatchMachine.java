@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules of one watch, which may need several streams. It delivers each revision as a whole and
- * in order: it holds events back until the stream says that their revision is complete. When a
- * stream ends, the watch opens another one at another endpoint, from the first incomplete revision
- * on, and drops the events that it held back. So it misses, repeats and reorders nothing, whatever
- * breaks. A member that has not applied that revision yet waits for it.
+ * The rules of one watch, which may need several streams. The watch delivers each revision as a
+ * whole and in order. It holds events back until the stream says that their revision is complete.
+ * When a stream ends, the watch drops the held events, and opens a stream at another endpoint. The
+ * new stream starts at the first incomplete revision, and its member waits until it has applied
+ * that revision. So no failure makes the watch miss, repeat or reorder an event.
  *
  * <p>A watch ends only for a reason that every endpoint would give: a bad request, compacted
  * changes, a revision that does not exist, a missing right, or a credential that is refused again
@@ -31,10 +31,10 @@ public final class WatchMachine<E> {
     /** The first pause after every endpoint has refused the watch, before jitter. */
     private static final long PAUSE_FIRST_NANOS = 20_000_000L;
 
-    /** The longest backoff before a watch reconnects. Long, as many may reconnect at once. */
+    /** The longest backoff of a watch. It is long because many watches may reconnect at once. */
     private static final long PAUSE_MAX_NANOS = 2_000_000_000L;
 
-    /** The longest pause while the client signs in, before jitter. */
+    /** The longest backoff, before jitter, of a watch that waits for the client to sign in. */
     private static final long SIGN_IN_PAUSE_NANOS = 400_000_000L;
 
     private static final int DOUBLINGS_MAX = 16;
@@ -272,7 +272,7 @@ public final class WatchMachine<E> {
 
     /**
      * Handles a timeout while the watch's stream is still opening. Abandons the endpoint if there
-     * is no connection yet, or if the time for its answer is up.
+     * is no connection yet, or if the deadline for opening the stream has passed.
      */
     private List<WatchEffect<E>> stillUnopened(long now, Sent sent) {
         boolean isTooLate = !hasBegun && now >= beginByNanos;

@@ -34,7 +34,7 @@ final class CsvDump {
     private static final List<String> KNOWN =
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms");
 
-    /** Column names that suggest an expiry. They are refused, as ignoring them would lose TTLs. */
+    /** Column names that suggest an expiry. They are refused, so that no TTL is silently lost. */
     private static final Pattern EXPIRY =
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A table's cell separator, and its header's line, counted from 1; 0 if it has no header. */
+/** A CSV file's cell separator, and its header's line number (from 1; 0 if there is no header). */
 record CsvLayout(char separator, int headerLine) {
 
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
-    /** Looks for the header at the start of the text. Only --format csv or tsv may lack one. */
+    /** Finds the header line in a file's start. Only --format csv or tsv allows no header. */
     static Optional<CsvLayout> of(String head, DumpFormat format) {
         List<String> lines = head.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -25,8 +25,8 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the detected header line may really be a data row. That is so if the format allows a
-     * table without a header, and an earlier line already looks like a key and a value.
+     * Whether the detected header line may really be a data row. True if an earlier line already
+     * looks like a key and a value, and the format allows a table without a header.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

@@ -44,7 +44,7 @@ final class DumpText {
         return new String(peek(in, BUFFER_BYTES), charset);
     }
 
-    /** The reader throws a {@link CharacterCodingException} where the bytes are not text. */
+    /** Opens a reader that throws {@link CharacterCodingException} on undecodable bytes. */
     Reader reader(DumpFormat format) {
         boolean isRaw = format == DumpFormat.REDIS && charset.equals(UTF_8);
         return new InputStreamReader(in, isRaw ? new RawBytesDecoder() : charset.newDecoder());

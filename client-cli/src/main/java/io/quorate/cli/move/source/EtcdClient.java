@@ -41,7 +41,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
 
     private static final int RESPONSE_BYTES_MAX = 32 << 20;
 
-    /** etcd's key {@code \0}: as a range's start it means the first key, and as its end no end. */
+    /** etcd's key {@code \0}. As the start or the end of a range, it means "unbounded". */
     private static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[1]);
 
     private static final Metadata.Key<String> TOKEN =
@@ -119,7 +119,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         }
     }
 
-    /** The auth token. Concurrent calls share one sign-in, which costs etcd a password hash. */
+    /** The auth token. Concurrent calls share a sign-in, as etcd hashes the password each time. */
     private synchronized String token(Optional<String> refused) {
         if (token.isEmpty() || token.equals(refused)) {
             var request = AuthenticateRequest.newBuilder().setName(user.orElseThrow().name());

@@ -34,8 +34,8 @@ public final class EtcdSource implements Source {
     private int pageKeys = PAGE_KEYS_FIRST;
 
     /**
-     * Connects to etcd only with the first request; the timeout applies to each. Copies only the
-     * keys with the prefix, since etcd's user may not be allowed to read others.
+     * Creates a source that connects to etcd at its first request. The timeout is per request. It
+     * copies only keys with the prefix, since the etcd user may lack the right to read other keys.
      */
     public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {
         this.address = access.address();

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The fields of one JSON object. A null field counts as absent; lists and objects have no text. */
+/** The fields of one JSON object. A null counts as absent. Only scalar values are kept as text. */
 public final class JsonFields {
 
     /** The most fields in one object. No supported format has this many. */

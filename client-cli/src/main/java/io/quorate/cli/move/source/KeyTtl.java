@@ -4,7 +4,7 @@ public sealed interface KeyTtl {
 
     KeyTtl ENDLESS = new Endless();
 
-    /** The source's name for a lease that other keys may share; empty if there is none. */
+    /** The key's lease as the import's source names it; empty if none. Keys may share a lease. */
     String lease();
 
     /** The key has no time to live. */

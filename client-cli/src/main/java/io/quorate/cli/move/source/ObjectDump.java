@@ -41,10 +41,10 @@ final class ObjectDump {
     private final Entry.Sink sink;
     private final ExportMarkers frame = new ExportMarkers();
 
-    /** The Consul namespace of each key. Consul keeps all keys in memory, so this can too. */
+    /** The Consul namespace of each key. It fits in memory, as Consul holds all keys in memory. */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
-    /** The values read so far of the current key. A quorum keyspace exports a line for each. */
+    /** The current key's values read so far. A quorum keyspace's export has one line per value. */
     private final List<Entry> siblings = new ArrayList<>();
 
     private long siblingBytes;

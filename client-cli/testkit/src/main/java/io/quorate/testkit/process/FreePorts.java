@@ -22,7 +22,7 @@ public final class FreePorts {
     private static final int END = 32_000;
     private static final int BLOCK = 100;
 
-    /** The sockets that claim blocks, by first port. Each stays open while its block is in use. */
+    /** Each socket reserves a block of ports while the block is in use. Keyed by the first port. */
     private static final Map<Integer, ServerSocket> CLAIMS = new HashMap<>();
 
     private static final NavigableSet<Integer> TAKEN = new TreeSet<>();

@@ -59,8 +59,8 @@ public abstract class NodeRunner {
     /**
      * Starts the node. Does not wait.
      *
-     * @param command the flags. For a process the program comes first; if that wraps {@code kvd},
-     *     it must {@code exec} it, so that signals arrive
+     * @param command the flags. If the node runs as a process, the program comes before the flags.
+     *     A wrapper script must {@code exec} {@code kvd}, so that signals reach the node
      * @param environment changes the variables that the node sees
      */
     public abstract void start(List<String> command, Consumer<Map<String, String>> environment);

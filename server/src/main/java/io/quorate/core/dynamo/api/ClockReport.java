@@ -8,9 +8,10 @@ import io.quorate.core.causal.DotSet;
  * @param condition the sender's state. A leaving replica with incomplete data reports JOINING
  * @param seen the sender's version vector
  * @param unlisted the writes in {@code seen} that the sender can transfer only by a full sync
- * @param isSettled whether the sender stores no hints, and no write that {@code seen} lacks
- * @param reportedByReceiver the writes that the receiver once reported having, so that the receiver
- *     can detect that it has lost some
+ * @param isSettled whether the sender stores no hints, and {@code seen} covers every write that it
+ *     stores
+ * @param reportedByReceiver the writes that the receiver reported having earlier. The receiver uses
+ *     them to detect that it has lost writes since
  */
 public record ClockReport(
         ReplicaCondition condition,

@@ -23,8 +23,8 @@ public sealed interface ClusterUpdate {
     record VersionChanged(int clusterVersion) implements ClusterUpdate {}
 
     /**
-     * The members that seem down. They are avoided, hints are stored for them, and requests that
-     * need them fail fast.
+     * The members that seem to be down. This node avoids these members and stores hints for them. A
+     * request fails fast if it needs one of them.
      */
     record DownChanged(List<NodeId> down) implements ClusterUpdate {}
 }

@@ -12,10 +12,11 @@ import java.util.List;
  *
  * @param seen the writes whose effect is in the replica's rows
  * @param listed the seen writes that are still in the change list, the index from ids to keys
- * @param closed the most recent unused ids: no replica has a write with such an id, so they were
- *     added to {@code seen} to fill its gaps
+ * @param closed the most recent ids that are known to be unused. No replica has a write with such
+ *     an id, so these ids were added to {@code seen} to fill its gaps
  * @param pruned the seen writes whose tombstones and change list entries may be dropped
- * @param strays the ids of stored values that {@code seen} lacks, and possibly other ids
+ * @param strays the ids of values that are in the rows but not in {@code seen}; may also contain
+ *     other ids
  */
 public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned, DotSet strays) {
 
@@ -33,8 +34,9 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
     }
 
     /**
-     * The ids of seen writes that are not in the change list. Another replica can get those writes
-     * only by a full sync over all rows.
+     * The ids of writes that this replica has seen, but that are missing from its change list (the
+     * index from write ids to keys). Another replica can get those writes only by a full sync over
+     * all rows.
      */
     public DotSet unlisted() {
         return seen.without(listed).without(closed);
@@ -74,11 +76,11 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
     }
 
     /**
-     * The ids of writes that were lost with a disk: they were issued, but no replica has them. An
-     * id counts as issued if the same replica process issued a later one, or if it is the last id
-     * of a range in {@code floor}.
+     * The ids of writes that were lost with a disk: the ids were issued, but no replica has the
+     * writes. An id is known to be issued if the same replica process issued a later id. The last
+     * id of each range in {@code floor} is also known to be issued.
      *
-     * @param floor the write ids that a session depends on
+     * @param floor the write ids that a client session depends on
      */
     public DotSet lost(DotSet floor) {
         List<DotSet.Run> lost = new ArrayList<>();

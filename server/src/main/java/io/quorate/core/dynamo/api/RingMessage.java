@@ -109,7 +109,10 @@ public sealed interface RingMessage {
     /** Requests rows for a read whose session must see the writes in {@code requiredDots}. */
     record Fetch(long id, ScanRange span, DotSet requiredDots) implements Fenced {}
 
-    /** The response to a fetch. The {@code lost} writes died with a disk; no replica has them. */
+    /**
+     * The response to a fetch. {@code lost} lists the required writes that no replica has any more,
+     * because a disk was lost.
+     */
     record Fetched(long id, RowPage page, DotSet lost) implements RingMessage {}
 
     /** The refusal of a {@code Fetch}: the replica that was asked does not serve reads. */

@@ -62,9 +62,9 @@ public record RingMetadata(
     }
 
     /**
-     * A copy of this metadata with a newer version of the ring. If this node is one of the first
-     * replicas after a restore, it may serve at once, because they all start with the backup's
-     * rows. A replica that is added later may have missed writes, and must catch up first.
+     * A copy of this metadata with a newer version of the ring. The first replicas after a restore
+     * all start with the backup's rows. If this node is one of them, it may serve at once. A
+     * replica that is added later may have missed writes, and must catch up first.
      */
     public RingMetadata withNewRing(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

@@ -32,15 +32,16 @@ public sealed interface RingRequest {
     /** Whether a read waits for its read repair. */
     enum RepairMode {
         /**
-         * If R is a majority, the read responds only once enough replicas have its result that
-         * every later read of R replicas will see it.
+         * If R is a majority, the read waits until enough replicas store its result. Every later
+         * read of R replicas will then see that result.
          */
         CONFIRMED,
         /** Responds as soon as R replicas have answered, and repairs in the background. */
         BACKGROUND,
         /**
-         * Like BACKGROUND, but the session records only the writes that the R answering replicas
-         * have. So the session's later reads never wait for a write that only a dead replica has.
+         * Like BACKGROUND, but the client's session token covers only the writes that the R
+         * answering replicas have. Later reads with that token then never wait for a write that
+         * exists only on a dead replica.
          */
         BACKGROUND_FOR_BACKUP
     }

@@ -30,7 +30,7 @@ public record RowPage(SortedMap<Bytes, Row> rows, Optional<Bytes> next, DotSet s
         return pages.stream().flatMap(page -> page.next.stream()).min(Comparator.naturalOrder());
     }
 
-    /** The keys in any of the pages, within the range that all pages cover. */
+    /** The union of the pages' keys, limited to the key range that every page covers. */
     public static SortedSet<Bytes> keys(Collection<RowPage> pages) {
         var keys = new TreeSet<Bytes>();
         for (RowPage page : pages) keys.addAll(page.rows.keySet());

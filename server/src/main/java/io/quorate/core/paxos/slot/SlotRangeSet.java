@@ -19,7 +19,10 @@ public final class SlotRangeSet {
         lastByFirst.put(from, to);
     }
 
-    /** The end of the contiguous run that starts at a slot; {@code slot - 1} if it is absent. */
+    /**
+     * The last slot of the unbroken run that starts at {@code slot}. Returns {@code slot - 1} if
+     * the set does not contain {@code slot}.
+     */
     public long contiguousThrough(long slot) {
         Map.Entry<Long, Long> range = lastByFirst.floorEntry(slot);
         return range == null ? slot - 1 : Math.max(slot - 1, range.getValue());

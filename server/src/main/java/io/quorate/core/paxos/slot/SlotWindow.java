@@ -47,9 +47,9 @@ public final class SlotWindow {
     }
 
     /**
-     * The id of the log's last entry, if this window's values are appended after {@code before}, up
-     * to the first missing slot. A value from a lower round than an earlier slot's does not count,
-     * because it would be applied as a no-op.
+     * The id that the log's last entry would have if this window's values were appended after
+     * {@code before}. Stops at the first missing slot. Skips a value whose round is lower than an
+     * earlier slot's round, because that value would be applied as a no-op.
      */
     public LogId lastAfter(LogId before) {
         LogId last = before;
@@ -75,8 +75,9 @@ public final class SlotWindow {
     }
 
     /**
-     * Consecutive values from a slot on, up to a gap, the last slot or the size limit. The first
-     * value may exceed that limit.
+     * The values of consecutive slots, starting at {@code first}. Stops at a gap, after {@code
+     * last}, or at {@code bytesMax}. The first value is returned even if it exceeds {@code
+     * bytesMax}.
      */
     public List<Entry> values(long first, long last, long bytesMax) {
         var values = new ArrayList<Entry>();

@@ -19,8 +19,8 @@ public record Ballot(long round, Optional<NodeId> proposer) {
     }
 
     /**
-     * A member's first ballot above a round. Each member uses its own round numbers, so two
-     * competing proposers never tie. Safety does not depend on that.
+     * A member's first ballot above a round. The members use disjoint round numbers, so two
+     * competing proposers never have the same round. Equal rounds would still be safe.
      */
     public static Ballot after(long round, NodeId member, SortedSet<NodeId> members) {
         long lowest = Math.max(round, NoOpFiller.ORIGIN) + 1;

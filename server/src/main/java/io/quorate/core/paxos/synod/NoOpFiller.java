@@ -4,13 +4,13 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 
 /**
- * The no-op that fills the gaps which a new leader finds in the log.
+ * The no-op with which a new leader fills gaps in the log.
  *
- * <p>Because of a gap, an old leader's later command can be chosen while its earlier one is lost.
- * But a command may depend on the one before it, such as a pipelined write or a timestamp. So every
- * replica applies a command as a no-op unless the entry just before it is from the same ballot.
- * This rule also cancels an old leader's commands that come after a newer leader's first no-op in
- * the log.
+ * <p>A gap means that an old leader's command may be lost while its next command is chosen. But a
+ * command may depend on the entry before it, such as an earlier pipelined write or a timestamp. So
+ * every replica applies a command as a no-op unless the entry just before it is from the same
+ * ballot. This rule also cancels an old leader's commands that come after a newer leader's first
+ * no-op in the log.
  */
 public final class NoOpFiller {
 
@@ -25,7 +25,8 @@ public final class NoOpFiller {
 
     /**
      * The entry to apply for a chosen value. A command becomes a no-op if the entry before it was
-     * proposed in another ballot, since it may depend on a command that was lost.
+     * proposed in another ballot. An earlier command of its own ballot may then have been lost, and
+     * this command may depend on the lost one.
      */
     public static Entry unlessInOrder(LogId before, Entry chosen) {
         boolean isOrphan = chosen.kind() == Entry.Kind.COMMAND && chosen.term() != before.term();

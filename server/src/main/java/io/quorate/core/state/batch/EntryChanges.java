@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The changes of one entry before they join its batch. The entry's operations see them, and a
- * refusal drops them. They share one revision, and are numbered within it by an ordinal.
+ * The changes of one log entry, before they are added to the store's write batch. The entry's later
+ * operations see these changes. If the entry is refused, the changes are dropped. They share one
+ * revision, and are numbered within that revision by an ordinal.
  */
 public final class EntryChanges {
 
@@ -186,8 +187,8 @@ public final class EntryChanges {
 
     /**
      * Stores an overwritten or deleted version. Some versions also get a row in HISTORY, the sparse
-     * index of old versions. If a log entry has several such versions of one key, only the first
-     * gets a row. All earlier versions can be reached from that row.
+     * index of old versions. One log entry adds at most one HISTORY row per key, for the first
+     * version that qualifies. All earlier versions can be reached from that row.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

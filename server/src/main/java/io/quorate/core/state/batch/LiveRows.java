@@ -62,8 +62,8 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // Do not remember which ranges are empty in the current log entry's changes, because the
-        // entry may still write into them.
+        // Scans remember which key ranges are empty. Discard that knowledge for the current log
+        // entry's changes, because the entry may still write into those ranges.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(
@@ -87,7 +87,8 @@ final class LiveRows {
     }
 
     /**
-     * The layer (store, batch or entry) with the smallest lower bound on its next key. No two tie.
+     * The layer whose next key may come first, judged by each layer's lower bound for that key. The
+     * layers are the store, the batch and the current log entry. No two bounds are equal.
      */
     private static Optional<ScanLayer> first(List<ScanLayer> layers) {
         Optional<ScanLayer> first = Optional.empty();

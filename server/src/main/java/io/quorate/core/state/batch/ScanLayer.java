@@ -15,11 +15,11 @@ import java.util.function.Predicate;
 
 /**
  * Iterates over one layer of {@link LiveRows}: the store, the batch's changes or the log entry's
- * changes. It leaves out the rows that a later layer has changed.
+ * changes. It skips the rows that a later layer has changed.
  *
- * <p>A scan still reads those rows, and one row of lookahead, but the entry's {@code EntryBudget}
- * counts only returned rows. So the scan records the ranges in which it found nothing to return,
- * and later scans of the same entry skip them.
+ * <p>Reading the skipped rows and one row of lookahead takes time, but the log entry's {@code
+ * EntryBudget} limits only the returned rows. To avoid repeating that work, a scan records the
+ * ranges in which it found nothing to return. Later scans for the same log entry skip those ranges.
  */
 final class ScanLayer {
 
@@ -31,7 +31,7 @@ final class ScanLayer {
     private Optional<Iterator<Map.Entry<Bytes, VersionRow>>> rows = Optional.empty();
     private Optional<Map.Entry<Bytes, VersionRow>> lookahead = Optional.empty();
 
-    /** The key where the search for the next row starts, or started if that row is found. */
+    /** The key at which the current search for the next row starts. */
     private Bytes from;
 
     /**

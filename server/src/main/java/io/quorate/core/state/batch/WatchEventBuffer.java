@@ -48,7 +48,7 @@ public final class WatchEventBuffer {
         return unbuffered;
     }
 
-    /** The changes of the last batch, in their order, if they are buffered. */
+    /** The last batch's changes, in order; empty if they were not buffered. */
     public List<KeyEvent> all() {
         return List.copyOf(events);
     }

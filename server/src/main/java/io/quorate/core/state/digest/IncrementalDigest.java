@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class IncrementalDigest implements StateTable {
 
-    /** Fits the metadata rows that change often: the replicated clock's and busy keyspaces'. */
+    /** Enough to cache the often-changed metadata rows: the clock row and busy keyspaces' rows. */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();
@@ -101,7 +101,10 @@ public final class IncrementalDigest implements StateTable {
         set(batch, key, Optional.empty());
     }
 
-    /** Sets or removes a metadata row that no other code writes, at most once per batch. */
+    /**
+     * Sets or removes a metadata row. Call it at most once per row and batch, and only for rows
+     * that no other code writes.
+     */
     public void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
         Optional<Bytes> cached = cachedRows.get(key);
         replaced(key, cached == null ? store.meta(key) : cached, value);

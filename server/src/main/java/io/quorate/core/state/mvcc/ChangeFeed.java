@@ -23,7 +23,7 @@ final class ChangeFeed {
     /** A page ends once this many bytes of changes were read, whether or not they matched. */
     private static final int READ_BYTES_MAX = 4 << 20;
 
-    /** A page ends once the events of all its readers total this many bytes. */
+    /** A page ends once the events that it has collected for all watches total this many bytes. */
     private static final int EVENT_BYTES_MAX = 1 << 20;
 
     /** One watch's request, and the events collected for it in this page. */
@@ -51,7 +51,7 @@ final class ChangeFeed {
     private final int bytesMax;
     private final List<Share> shares = new ArrayList<>();
 
-    /** The readers whose pages still have room, indexed by key range. */
+    /** The watches whose page of events is not full yet, indexed by key range. */
     private final IntervalTree<Share> open = new IntervalTree<>();
 
     private long eventBytes;
@@ -126,8 +126,8 @@ final class ChangeFeed {
 
     private void add(Share share, KeyEvent event) {
         share.bytes += event.bytes();
-        // One change may match so many watches that the limit on the total size is reached before
-        // all of them have it. The remaining watches get the change in their next page.
+        // A change may match many watches, so the page may become full before every watch has got
+        // the change. The remaining watches get the change in their next page.
         if (isPageFull() || (share.bytes > bytesMax && !share.events.isEmpty())) {
             share.cut = Optional.of(event.change());
             open.remove(share.reader.filter().span(), share.number);

@@ -12,10 +12,10 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Iterates over the keys of a range that were live at a past revision, by merging LATEST (the
- * current versions) and HISTORY (the index of old versions) in key order. If the latest version of
- * a key is old enough, it is the result. Otherwise the search begins at the nearest row of HISTORY
- * ({@link VersionChain}).
+ * Iterates over the keys of a range that were live at a past revision. It merges LATEST (the
+ * current versions) and HISTORY (the index of old versions) in key order. A key that has not
+ * changed since that revision is read from LATEST. For any other key, the search for the old
+ * version begins at the nearest row of HISTORY ({@link VersionChain}).
  */
 final class HistoricalKeys implements RangeCursor.Keys {
 
@@ -53,7 +53,7 @@ final class HistoricalKeys implements RangeCursor.Keys {
         return live.compareTo(past) <= 0 ? live : past;
     }
 
-    /** Moves the cursor over current versions past a key. Returns the key's row, if any. */
+    /** Advances the current-version cursor past a key. Returns the key's row, if any. */
     private Optional<Bytes> advanceLatest(Bytes key) {
         if (!latest.isValid() || !latest.key().equals(key)) return Optional.empty();
         Bytes row = latest.value();

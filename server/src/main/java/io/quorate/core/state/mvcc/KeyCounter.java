@@ -17,9 +17,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Counts the keys of a range in one view. A scan caches the counts of its segments (subranges) in
- * {@link RangeCounts}. A later count updates them from CHANGES (the table of changes by revision),
- * and scans only what they do not cover. So writes do no work for this index.
+ * Counts the keys of a range in one view. A scan caches the key count of each segment (subrange) in
+ * {@link RangeCounts}. A later count updates the cached counts from CHANGES (the table of changes
+ * by revision), and scans only the keys outside the cached segments. So writes need not maintain
+ * this cache.
  *
  * @param revision the view's revision
  * @param compacted the first revision whose changes the view has
@@ -71,7 +72,10 @@ record KeyCounter(
         return keys;
     }
 
-    /** Updates subranges' cached key counts to the view's revision. Drops oversized subranges. */
+    /**
+     * Brings the cached key count of each subrange up to the revision being read. Drops subranges
+     * that have grown too large.
+     */
     private NavigableMap<Bytes, Segment> updated(Segments known) {
         NavigableMap<Bytes, Segment> segments = new TreeMap<>(known.byStart());
         ObjIntConsumer<Bytes> grow =
@@ -113,8 +117,8 @@ record KeyCounter(
     }
 
     /**
-     * Reports each key that was created (1) or deleted (-1) between a revision and the view's.
-     * Fails if that revision is newer than the view, or compacted.
+     * Reports each key that was created (1) or deleted (-1) after revision {@code since}, up to the
+     * store view's revision. Returns false if {@code since} is newer than the view, or compacted.
      *
      * @param rowsMax the most changes to replay; beyond that, a scan is quicker
      * @return whether all changes were reported

@@ -23,8 +23,8 @@ public record KeyEvent(
     public static final int OVERHEAD_BYTES = 64;
 
     /**
-     * Copies a change into an event that may be kept, since the rows share arrays with the cache
-     * and with the entries' messages. {@code after} is empty for a delete.
+     * Copies a change into an event that is safe to keep. The copy is needed because the rows share
+     * arrays with the cache and with log messages. {@code after} is empty for a delete.
      */
     public static KeyEvent copyOf(
             ChangeId change, Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {

@@ -5,8 +5,9 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.state.row.RowLayout;
 
 /**
- * One key or a range of keys in one keyspace, as rows in LATEST (the table of current versions),
- * which orders spans across all keyspaces. {@code from} is inclusive, {@code to} exclusive.
+ * One key or a range of keys in one keyspace. The bounds are row keys in LATEST, the table of
+ * current versions, so spans of different keyspaces can be compared. {@code from} is inclusive,
+ * {@code to} exclusive.
  */
 public record KeySpan(Bytes from, Bytes to) {
 

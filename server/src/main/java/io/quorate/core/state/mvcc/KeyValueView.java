@@ -87,12 +87,12 @@ public record KeyValueView(
     }
 
     /**
-     * Reads a page of changes up to the view's revision for each of several watches, in one scan.
+     * Reads a page of changes for each of several watches, in one scan up to the view's revision.
      *
-     * @param readers none may begin before {@link #compactedRevision}
+     * @param readers the watches; none may begin before {@link #compactedRevision}
      * @param bytesMax the limit on each page's size, counted by {@link KeyEvent#bytes}; the first
      *     event may exceed it
-     * @param rowsMax how many changes to look at, wanted or not
+     * @param rowsMax how many changes to scan, including those that no watch selects
      */
     public List<FeedPage> changes(List<FeedReader> readers, int bytesMax, int rowsMax) {
         return new ChangeFeed(store, readers, bytesMax).pages(revision, rowsMax);

@@ -4,7 +4,7 @@ import io.quorate.core.store.StoreBatch;
 
 /**
  * Rows of old revisions that can be deleted, because no request can read them after a compaction.
- * They may have been found in an older snapshot of the store.
+ * The scan that found these rows may have used an older snapshot of the store.
  */
 public sealed interface PurgeRows permits PurgePage, PurgeRange {
 

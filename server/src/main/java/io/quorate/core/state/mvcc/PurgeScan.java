@@ -30,8 +30,9 @@ public final class PurgeScan {
     private PurgeScan() {}
 
     /**
-     * Finds the next rows to remove, for at most {@code rowsMax} changes. Starts at {@code from},
-     * where the last page ended. Changes from revision {@code floor} on stay.
+     * Finds the next page of compacted history to purge, with at most {@code rowsMax} changes. The
+     * page starts at {@code from}, where the last page ended. Changes at or above revision {@code
+     * floor} are kept.
      */
     public static PurgePage page(StoreView view, ChangeId from, long floor, int rowsMax) {
         List<Bytes> indexRows = new ArrayList<>();

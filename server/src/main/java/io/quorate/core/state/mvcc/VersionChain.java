@@ -31,7 +31,7 @@ public final class VersionChain {
 
     private VersionChain() {}
 
-    /** Whether a version gets a row in the sparse index of old versions when it is replaced. */
+    /** Whether a version, once it is replaced, gets a row in the sparse index of old versions. */
     public static boolean isIndexed(VersionRow.Head superseded) {
         return superseded.deleted() || superseded.version() % STRIDE == 0;
     }
@@ -40,8 +40,8 @@ public final class VersionChain {
      * The version that a key had at a revision; empty if the key did not exist then.
      *
      * @param latest the key's current version, if it has one
-     * @param indexed finds the key's first change after the revision in the sparse history index;
-     *     the search goes back from that change through older versions
+     * @param indexed looks in the sparse history index for the key's first change after {@code
+     *     revision}. This method walks back from that change through older versions
      */
     static Optional<Version> versionAt(
             StoreView view,
@@ -117,8 +117,8 @@ public final class VersionChain {
     }
 
     /**
-     * The first change of a key after a revision that has a row in the history index. The index has
-     * rows for only some changes.
+     * Finds a key's first indexed change after {@code revision}. Only some changes have a row in
+     * the history index.
      */
     static Optional<ChangeId> nextIndexedChange(StoreView view, Bytes row, long revision) {
         Bytes from = RowLayout.historyKeyOf(row, revision + 1);

@@ -26,7 +26,7 @@ public final class BatchCost {
         bytes += ROW_BYTES + size;
     }
 
-    /** Counts other work, expressed as the row bytes that would take as long to process. */
+    /** Counts other work as if it were this many row bytes, which take as long to process. */
     public void countWork(int asBytes) {
         bytes += asBytes;
     }
@@ -36,7 +36,7 @@ public final class BatchCost {
         bytes += removed * TOMBSTONE_BYTES;
     }
 
-    /** The cost of reading a row of this size, measured in skipped tombstones. */
+    /** How many tombstones cost as much to skip as a row of this size costs to read. */
     public static long asTombstones(int size) {
         return ((long) ROW_BYTES + size) / TOMBSTONE_BYTES;
     }

@@ -124,8 +124,8 @@ public final class RowLayout {
     }
 
     /**
-     * The one-byte key for a letter. Metadata keys that start with this letter lie between it and
-     * the key for the next letter.
+     * The key that consists of just this letter. All metadata keys that start with the letter sort
+     * between {@code prefix(letter)} and {@code prefix(letter + 1)}.
      */
     public static Bytes prefix(int letter) {
         return Bytes.wrap(new byte[] {(byte) letter});
@@ -247,7 +247,7 @@ public final class RowLayout {
         return change.slice(0, keyEnd(change));
     }
 
-    /** The version that a change overwrote or deleted, from its change log row; empty if none. */
+    /** Extracts the overwritten or deleted version from a change log row; empty if it has none. */
     public static Bytes supersededVersion(Bytes change) {
         return change.slice(keyEnd(change), change.size());
     }

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ring buffer that is the memory of all {@link LatestCache}s of a node. Each row has an owner,
- * and only the owner finds it.
+ * The ring buffer that stores the rows of all {@link LatestCache}s of a node. Each row belongs to
+ * one cache, and only that cache can find it.
  *
- * <p>The rows are in sixteen arrays of bytes, which the garbage collector need not walk: {@code key
- * hash, capacity, key length, row length, key, row}, aligned to eight bytes. A segment is allocated
- * when it is first needed, so a node with few keys stays small. A new row of a key takes the old
- * one's place if it fits. Otherwise it goes to the current segment. When that is full, the oldest
- * segment loses all its rows, and becomes the current one.
+ * <p>The buffer has sixteen segments. They are byte arrays, so the garbage collector need not scan
+ * them. Each row is stored as {@code key hash, capacity, key length, row length, key, row}, aligned
+ * to eight bytes. A segment is allocated on first use, so a node with few keys stays small. A key's
+ * new row overwrites its old row if it fits, and otherwise goes to the current segment. When that
+ * segment is full, the oldest segment is emptied and becomes the current one.
  *
- * <p>A table with buckets of eight finds the rows by hash. A ninth row in a bucket evicts one of
- * the eight, so keys that are chosen to collide cost hits but never time.
+ * <p>A hash table with eight rows per bucket finds the rows. A ninth row in a bucket evicts one of
+ * the eight. So deliberate hash collisions cause cache misses, but never slow down a lookup.
  */
 final class RowRingBuffer {
 
@@ -39,7 +39,7 @@ final class RowRingBuffer {
     private static final int BUCKET = 8;
     private static final long FREE = 0;
 
-    /** The number of segments. Rows larger than a segment are not cached: they evict too much. */
+    /** The number of segments. A row larger than a segment is not cached: it would evict a lot. */
     private static final int SEGMENTS = 16;
 
     /** The low bits of a position that hold the offset. The higher bits are the segment. */
@@ -73,7 +73,7 @@ final class RowRingBuffer {
         return ++lastOwner;
     }
 
-    /** A key's cached row. It points into the cache, so copy it before using the cache again. */
+    /** A key's cached row. The result shares the cache's memory: copy it before the next call. */
     Optional<Bytes> get(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot < 0) return Optional.empty();

@@ -24,7 +24,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /** The cost of checking one grant, in bytes, toward the size limit of an apply batch. */
+    /** Checking one grant counts as this many bytes toward the size limit of an apply batch. */
     private static final int GRANT_COST_BYTES = 2;
 
     /** The bytes that indexing one permission counts toward the work limit of an apply batch. */
@@ -33,7 +33,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     private final KeyspaceTable keyspaces;
     private final BatchCost cost;
 
-    /** The privileges of the last caller, kept because indexing their grants is expensive. */
+    /** Caches the last caller's privileges, because building the index of grants is expensive. */
     private Optional<Privileges> lastUser = Optional.empty();
 
     public AccountTable(
@@ -60,23 +60,23 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     }
 
     /**
-     * Marks this group's copy of the accounts as outdated, so that any new copy replaces it; it
-     * stays in use until then. After recovery from a lost majority, group 1 may lack changes that
-     * the copy has, and will reuse their revisions.
+     * Marks this group's copy of group 1's accounts as outdated, so that any new copy replaces it.
+     * The old copy stays in use until then. This is needed after recovery from a lost majority:
+     * group 1 may have lost account changes, and will reuse their revisions.
      */
     public void expireCopy() {
         if (now().version() > 0) replace(now().withoutVersion());
     }
 
     /**
-     * Called after a disaster failover, which may have lost recently created users. Skips ahead in
-     * the user ids so that theirs are not reused, and invalidates all tokens.
+     * Called after a disaster failover, which may have lost recently created users. Skips some user
+     * ids, so that the lost users' ids are not reused. Also invalidates all tokens.
      */
     public void beginEpoch() {
         if (now().version() > 0) replace(now().restored());
     }
 
-    /** A caller's current privileges. Checking their grants counts toward the batch's cost. */
+    /** A caller's current privileges. The work of checking them counts toward the batch's limit. */
     public Optional<Privileges> privileges(Caller caller) {
         boolean isKnown = lastUser.isPresent() && lastUser.get().user().caller().equals(caller);
         if (!isKnown) lastUser = now().privileges(caller);

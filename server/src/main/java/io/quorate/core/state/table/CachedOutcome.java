@@ -8,8 +8,8 @@ import io.quorate.core.store.RowWriter;
 /**
  * The stored outcome of a registered client's write, from which a retry is answered.
  *
- * @param fingerprint tells a retry from another write with the same sequence number
- * @param user the user who wrote, if not the client's owner; else 0, which is not stored
+ * @param fingerprint distinguishes a retry from a different write that reuses the sequence number
+ * @param user the user who made the write; 0 if that user owns the client. A 0 is not stored
  */
 record CachedOutcome(long fingerprint, long user, Bytes outcome) {
 

@@ -21,14 +21,14 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * Deduplicates retried writes. It holds the registered clients, whose changes take effect exactly
- * once, and the outcomes of the changes that they may still repeat (Ongaro's thesis, section 6.3:
- * linearizable semantics by a session for each client). All of it is in rows of the state, so it is
- * the same on every replica, and snapshots contain it.
+ * Deduplicates retried writes. The table holds the registered clients, whose writes take effect
+ * exactly once. It also holds the outcome of each write that a client may still retry. These are
+ * the client sessions of Ongaro's thesis, section 6.3, which give linearizable semantics. The table
+ * is part of the replicated state, so it is the same on every replica, and snapshots contain it.
  *
- * <p>Clients expire by the time of the log alone. The table refuses changes of unknown clients and
- * never registers them by itself, because a change that was applied before its client expired would
- * otherwise be applied again.
+ * <p>Clients expire only by the timestamps in the log. The table refuses writes of unknown clients,
+ * and never registers a client by itself. Otherwise an expired client could retry a write that was
+ * already applied, and the write would be applied twice.
  */
 public final class ClientTable extends ExpiringTable<RegisteredClient> {
 
@@ -42,9 +42,9 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     private static final int EXPIRED_OUTCOMES_MAX = 4_096;
 
     /**
-     * The most bytes of cached outcomes that one log entry removes before it stops expiring
-     * clients, from cluster version 2 on. Each removed outcome must be read from the store to
-     * update the state hash.
+     * A log entry stops expiring clients once it has removed this many bytes of their cached
+     * outcomes. The limit exists because each removed outcome must be read from the store to update
+     * the state hash. It applies from cluster version 2 on.
      */
     private static final int EXPIRED_BYTES_MAX = 4 << 20;
 
@@ -265,7 +265,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     public void write(StoreBatch batch) {
         super.write(batch);
         for (var outcome : outcomes.entrySet()) {
-            // Only add the new row to the digest: removeOutcome has subtracted any old one.
+            // Only add the new row to the digest. Any old row was subtracted in removeOutcome.
             digest.replaced(outcome.getKey(), Optional.empty(), outcome.getValue());
             batch.set(ColumnFamily.META, outcome.getKey(), outcome.getValue());
         }

@@ -81,8 +81,8 @@ public final class CompactionTable implements StateTable {
     }
 
     /**
-     * Compacts the history that is known to be old enough, and records the current revision with
-     * its time for later compactions.
+     * Compacts the history that is older than the retention time. Also records the current revision
+     * and time, so that later compactions can tell the age of revisions.
      */
     public Outcome compact(Command.CompactOlder older, long nowNanos, long newest) {
         NavigableMap<Long, Long> left = new TreeMap<>(pendingMarks);
@@ -98,8 +98,8 @@ public final class CompactionTable implements StateTable {
     }
 
     /**
-     * Drops every second time mark (a time and its revision), but not the newest. That only delays
-     * compaction until the next mark is old enough.
+     * Drops every other mark (a pair of a time and the revision at that time), but keeps the
+     * newest. Losing a mark is harmless: compaction just waits until the next mark is old enough.
      */
     private static void thinOut(NavigableMap<Long, Long> marks) {
         boolean isDropped = false;

@@ -31,7 +31,7 @@ public final class CorruptionCheckTable implements StateTable {
     /** The row with the index of the last digest comparison that found a divergence. */
     private static final Bytes DIVERGED_AT_KEY = Bytes.utf8("dd");
 
-    /** The row with the last {@link Command.KeepState} of the current divergence. */
+    /** The key of the row with the operator's last {@link Command.KeepState} in this divergence. */
     private static final Bytes CHOSEN_KEY = Bytes.utf8("dk");
 
     private record Comparison(long at, DigestReports reports, DigestVerdict verdict) {
@@ -76,12 +76,12 @@ public final class CorruptionCheckTable implements StateTable {
         return committed.reports();
     }
 
-    /** The verdict from the latest digest reports and earlier ones. */
+    /** The verdict on whether replicas agree, from the latest and earlier digest reports. */
     public DigestVerdict verdict() {
         return committed.verdict();
     }
 
-    /** The index of the entry with the latest digest reports; 0 if there is none. */
+    /** The log index of the latest comparison of the members' digests; 0 if there was none. */
     public long at() {
         return committed.at();
     }
@@ -105,7 +105,7 @@ public final class CorruptionCheckTable implements StateTable {
         return committedChosen;
     }
 
-    /** Records whose state the operator chose to keep, if the replicas still diverge. */
+    /** Records the member whose state the operator chose to keep, if the replicas still diverge. */
     public Outcome keep(Command.KeepState keep, StoreBatch batch) {
         if (pending.isDiverged()) {
             pendingChosen = Optional.of(keep.member());
@@ -114,7 +114,7 @@ public final class CorruptionCheckTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** Deletes the members' state hash reports after a restore, which brings other members. */
+    /** Deletes the members' state hash reports, because a restored cluster has new members. */
     public static void clear(StoreBatch batch) {
         for (Bytes key : List.of(CHOSEN_KEY, COMPARED_AT_KEY, REPORTS_KEY, DIVERGED_AT_KEY))
             batch.delete(ColumnFamily.META, key);

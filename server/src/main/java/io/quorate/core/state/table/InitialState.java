@@ -10,8 +10,8 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * The initial state of a new group. Every member derives the same rows from the directory, so the
- * group's keyspace exists before its first entry, and is never half created.
+ * The initial state of a new group. Every member derives the same rows from the keyspace directory.
+ * So the group's keyspace exists before the first log entry, and is never half created.
  */
 public final class InitialState {
 
@@ -22,8 +22,8 @@ public final class InitialState {
     private static final long IDS_PER_GROUP = 1L << 38;
 
     /**
-     * The number of ranges of lease and client ids; each group uses one. It keeps ids below 2^52,
-     * so that JSON numbers hold them exactly.
+     * Lease and client ids are split into this many ranges, and each group uses one range. The
+     * limit keeps ids below 2^52, so that JSON numbers hold them exactly.
      */
     private static final int RANGES = 16_000;
 

@@ -54,8 +54,8 @@ public final class KeyspaceTable implements StateTable {
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
     /**
-     * Whether a deleted keyspace's rows are left in the store. True in every group but group 1,
-     * because such a group holds one keyspace and is dropped as a whole with it.
+     * Whether a deleted keyspace's rows are left in the store. False only in group 1. Every other
+     * group holds just one keyspace, so deleting that keyspace drops the group's whole store.
      */
     private final boolean keepsDeleted;
 

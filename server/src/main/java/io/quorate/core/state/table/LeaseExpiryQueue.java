@@ -5,9 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The deadlines of leases, and the order in which leases expire. {@code
- * CommandExecutor.expireLeases} removes the due ones with their keys, when the leader has proposed
- * it.
+ * The deadlines of leases, and the order in which leases expire. When the leader proposes an
+ * expiry, {@code CommandExecutor.expireLeases} removes the overdue leases and their keys.
  */
 final class LeaseExpiryQueue {
 
@@ -41,7 +40,7 @@ final class LeaseExpiryQueue {
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
     }
 
-    /** Selects a lease's deadline queue: for TTL keys, for live leases, or for ended leases. */
+    /** Selects a lease's deadline queue. Key TTLs, live leases and ended leases each have one. */
     DeadlineQueue of(long id, LeaseRecord lease) {
         if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
         return lease.isLive() ? held : ending;

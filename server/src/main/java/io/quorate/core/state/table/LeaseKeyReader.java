@@ -36,8 +36,8 @@ public final class LeaseKeyReader implements AutoCloseable {
     }
 
     /**
-     * Iterates over the rows that attach keys to a lease. The caller closes it. {@code empty} has
-     * the ranges known to hold only tombstones.
+     * Iterates over the rows that attach keys to a lease. The caller closes the iterator. {@code
+     * empty} lists the ranges that are known to hold only tombstones.
      */
     StoredRowIterator<Bytes> of(long lease, EmptyRanges empty, BatchCost cost) {
         Bytes from = LeaseRows.attachedBegin(lease);

@@ -39,7 +39,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
      */
     public static final long TTL_LEASE_ID_MIN = Limits.LEASE_ID_MAX + 1;
 
-    /** The increment of SplitMix64: 2^64 over the golden ratio. Being odd, it visits every long. */
+    /** SplitMix64's increment: 2^64 / golden ratio. It is odd, so the sequence hits every long. */
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     /**
@@ -49,8 +49,8 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private static final long LOCKED_RETRY_NANOS = 250_000_000;
 
     /**
-     * How many lease ids are reserved for each log entry. Each put with a TTL takes one. No entry
-     * has this many puts.
+     * How many lease ids are reserved for each log entry. Each put with a TTL uses one id. An entry
+     * always has fewer puts than this, so the ids never run out.
      */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
@@ -151,7 +151,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return id;
     }
 
-    /** The lease id for a key with a time to live, from the entry index and the put's position. */
+    /** The internal lease id of a put with a TTL, from its log index and position in the entry. */
     public static long ttlLeaseId(long index, int number) {
         return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;
     }
@@ -191,7 +191,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         change(id, find(id).map(LeaseRecord::ended));
     }
 
-    /** Ends a lease, but postpones removing its keys because a transaction has locked one. */
+    /** Ends a lease, but postpones removing its keys because a transaction has locked one key. */
     public void postponeRemoval(long id, long now) {
         change(id, find(id).map(lease -> lease.endedUntil(now + LOCKED_RETRY_NANOS)));
     }
@@ -209,7 +209,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return deadlines.earliest(now);
     }
 
-    /** The due lease that should end next. Leases that clients hold come first. */
+    /** The next expired lease to end. Clients' leases come before internal ones for key TTLs. */
     public Optional<Long> nextToExpire(long now) {
         return deadlines.mostUrgent(now);
     }

@@ -12,7 +12,7 @@ import io.quorate.core.store.StoreBatch;
 
 import java.util.Optional;
 
-/** The members of the group. They get a row in the store's metadata once an entry changes them. */
+/** The members of the group. The store has no row for them until a log entry changes them. */
 public final class MembersTable implements StateTable {
 
     private final Store store;

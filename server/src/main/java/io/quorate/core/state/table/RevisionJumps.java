@@ -10,10 +10,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The revisions that this history skipped. A cluster may have continued after a backup, so a
- * restored cluster begins far above the backup's last revision ({@code RestoreEpoch}). Only the old
- * cluster can have used the revisions in between. A site promotion, a recovery from a lost majority
- * and an import from etcd skip revisions for the same reason.
+ * The revisions that this history skipped. A restored cluster begins far above the backup's last
+ * revision ({@code RestoreEpoch}), because the old cluster may have used more revisions after the
+ * backup. So a skipped revision can only come from the old cluster. A site promotion, a recovery
+ * from a lost majority and an import from etcd skip revisions for the same reason.
  */
 public final class RevisionJumps {
 
@@ -52,9 +52,9 @@ public final class RevisionJumps {
     }
 
     /**
-     * Where a watch resumes that has seen everything before {@code revision}. If both {@code
-     * revision} and the revision before it were skipped, that is the first revision after the
-     * skipped range. Otherwise it is {@code revision} itself.
+     * The revision at which a watch resumes, if the watch has seen everything before {@code
+     * revision}. Normally that is {@code revision} itself. If the history skipped both {@code
+     * revision} and its predecessor, the watch resumes after the skipped range.
      */
     public long watchableFrom(long revision) {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);

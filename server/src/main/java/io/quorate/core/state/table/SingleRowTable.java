@@ -6,8 +6,8 @@ import io.quorate.core.state.row.StateTable;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * A table that holds one immutable value, in one row of the store's metadata. The row does not
- * exist until the value first changes, and the state's digest covers it.
+ * A table that holds a single value, an immutable object, in one row of the store's metadata. The
+ * row is created when the value is first replaced. The state's digest covers the row.
  */
 public abstract class SingleRowTable<T> implements StateTable {
 

@@ -14,9 +14,9 @@ public final class UserCounts {
 
     /**
      * Whether a user may add {@code more} rows to a table. Any user may while the table stays
-     * within {@code limit}. Beyond that, {@code reserve} extra rows are available, but only if the
-     * user would then own no more rows than remain free. So no user takes more than half of what is
-     * left.
+     * within {@code limit}. Beyond the limit, the table has {@code reserve} extra rows. A user gets
+     * extra rows only if at least as many rows stay free as that user would then own. So no user
+     * takes more than half of what is left.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

@@ -36,7 +36,7 @@ public sealed interface PartState {
      */
     record Finished(long revision) implements PartState {
 
-        /** Stands in for a revision if recovery from a lost majority dropped this group's part. */
+        /** The revision of a part that was dropped during recovery from a lost majority. */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

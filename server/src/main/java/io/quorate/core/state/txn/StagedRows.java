@@ -81,12 +81,12 @@ final class StagedRows implements StateTable {
         cost.countRow(0);
     }
 
-    /** Changes a map, and undoes the change if the store refuses the batch. */
+    /** Puts a key into a map. The change is undone if the store later refuses the batch. */
     <K, V> void put(Map<K, V> map, K key, V value) {
         restoreOnUndo(map, key, map.put(key, value));
     }
 
-    /** Removes a key from a map, and restores it if the store refuses the batch. */
+    /** Removes a key from a map. The removal is undone if the store refuses the write batch. */
     <K, V> void remove(Map<K, V> map, K key) {
         restoreOnUndo(map, key, map.remove(key));
     }
@@ -103,7 +103,7 @@ final class StagedRows implements StateTable {
         return digests.isEmpty();
     }
 
-    /** The number of batches that have changed one of these rows. */
+    /** A version counter: how many write batches have changed any of this object's rows. */
     long version() {
         return version;
     }

@@ -108,8 +108,9 @@ public final class TxnTable {
     }
 
     /**
-     * Whether a command must wait: for a lock, or because it would delete this group while other
-     * groups may still need this one's vote or decision on a transaction.
+     * Whether a command must wait. It waits if its keys are locked. It also waits if it would
+     * delete this group while other groups may still need this group's vote or decision on a
+     * transaction.
      */
     public boolean blocks(Footprint keys) {
         return (keys.deletesKeyspace() && endsWithItsKeyspace && !isIdle())
@@ -135,7 +136,7 @@ public final class TxnTable {
         return !locks.isEmpty();
     }
 
-    /** How much the prepared transactions will add to a keyspace if they commit. */
+    /** The keys and bytes that prepared transactions will add to a keyspace if they commit. */
     public Usage reserved(int keyspace) {
         return reserved.getOrDefault(keyspace, Usage.NONE);
     }
@@ -156,8 +157,8 @@ public final class TxnTable {
     }
 
     /**
-     * The unfinished transactions that this group coordinates and that involve the participant.
-     * Aborted ones are left out, since the participant need not remember them.
+     * The unfinished transactions that this group coordinates and in which {@code participant}
+     * takes part. Aborted transactions are left out, since the participant need not remember them.
      */
     public OpenTxns openFor(GroupId participant) {
         var numbers = new TreeSet<Long>();
@@ -187,9 +188,9 @@ public final class TxnTable {
     }
 
     /**
-     * Skips the transaction numbers that may have been lost with the end of the log, in a recovery
-     * from a lost majority. Participants then treat those transactions as closed, and no new one
-     * reuses a number.
+     * Skips ahead in the transaction numbers after a recovery from a lost majority, because the
+     * lost end of the log may have used some. Participants then treat the lost transactions as
+     * closed, and no new transaction reuses a number.
      */
     public void skipNumbers() {
         setLastNumber(lastNumber + NUMBERS_JUMP);
@@ -197,9 +198,10 @@ public final class TxnTable {
 
     /**
      * Handles a failover to a standby site, where each group may have lost a different part of its
-     * log. Undecided transactions are aborted, and committed ones continue. The {@link #checksums},
-     * by which a backup detects partly applied transactions, are reset and ignore those still open.
-     * Otherwise the failover could make later backups look inconsistent.
+     * log. Undecided transactions are aborted, and committed ones continue. A backup uses the
+     * {@link #checksums} to detect partly applied transactions. So this method resets the
+     * checksums, and excludes the open transactions from them. Otherwise the failover could make
+     * later backups look inconsistent.
      */
     public void beginEpoch() {
         for (Transaction txn : List.copyOf(coordinated.values())) {
@@ -236,7 +238,7 @@ public final class TxnTable {
         rows.put(coordinated, txn.id().number(), txn.with(decision));
     }
 
-    /** Removes a transaction that this group coordinates, with this group's participant state. */
+    /** Removes a transaction that this group coordinates, and this group's own part in it. */
     public void close(TxnId id) {
         rows.delete(TxnRows.key(TxnRows.TRANSACTION, id));
         rows.delete(TxnRows.decisionKey(id));
@@ -292,16 +294,18 @@ public final class TxnTable {
     }
 
     /**
-     * For each other group, the sum of the hashes of the finished transactions that wrote in both.
-     * If two groups have equal sums for each other, they have applied the same shared transactions.
+     * A checksum for each other group. It sums the hashes of the finished transactions that wrote
+     * to both that group and this one. If two groups hold the same checksum for each other, they
+     * have applied the same shared transactions.
      */
     public SortedMap<GroupId, Long> checksums() {
         return Collections.unmodifiableSortedMap(checksums);
     }
 
     /**
-     * Finds the groups whose {@link #checksums} disagree on which shared transactions were applied.
-     * {@code hasEnded} tells whether a group without checksums was deleted.
+     * Finds the groups that disagree on which of their shared transactions were applied, by
+     * comparing their {@link #checksums}. If a group's checksums are missing, {@code hasEnded}
+     * tells whether that group was deleted.
      */
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {

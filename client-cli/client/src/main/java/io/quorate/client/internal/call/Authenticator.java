@@ -169,9 +169,9 @@ public final class Authenticator {
 
     /**
      * Handles a failed sign-in. If authentication is disabled or unsupported, the client continues
-     * anonymously. After any other failure, a client that is already anonymous stays anonymous
-     * until a member rejects its calls. The reason is that users can be added only after
-     * authentication is enabled, so the client's user may not exist yet.
+     * anonymously. After any other failure, an anonymous client stays anonymous until a member
+     * rejects its calls. Its user may not exist yet, because an operator can add users only after
+     * enabling authentication.
      */
     private void signInFailed(Failure why) {
         long nowNanos = System.nanoTime();

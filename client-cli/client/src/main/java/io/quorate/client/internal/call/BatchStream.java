@@ -95,10 +95,10 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
     }
 
     /**
-     * Replaces the stream after the client's credential or the cluster's epoch has changed, since a
-     * stream sends both only when it opens. The old stream has returned all its results, and the
-     * new one goes to the same member. So no operation is repeated or reordered, and the state
-     * machine is not told.
+     * Replaces the stream after the client's credential or the cluster's epoch has changed. A
+     * stream sends these two values only when it opens. The old stream has returned all its
+     * results, and the new one goes to the same member. So no operation is repeated or reordered,
+     * and the pipeline's state machine need not know of the replacement.
      */
     private void replace(long nowNanos, Stream old, Authenticator.Bearer bearer) {
         old.finish();
@@ -252,11 +252,11 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
         }
 
         /**
-         * The credential with which to reopen this stream, if the credential has changed or a
-         * restore or failover has raised the cluster's epoch. This call also starts the renewal of
-         * an expiring token; a client that uses only streams depends on that. Empty before the
-         * stream's first batch. Also empty while the connection is down, since the state machine
-         * handles reconnects.
+         * The credential with which to reopen this stream; empty if there is no need to. A stream
+         * is reopened when the credential changes, or when a restore or failover raises the
+         * cluster's epoch. Empty before the stream's first batch, and while the connection is down,
+         * since the state machine handles reconnects. As a side effect, this starts the renewal of
+         * an expiring token. A client that uses only streams has no other trigger for that.
          */
         Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
             if (!isUsed || isEnding) return Optional.empty();
@@ -301,7 +301,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             call.cancel("given up by the caller", null);
         }
 
-        /** Reports a rejection to the authenticator, in case the token is stale, and returns it. */
+        /** Tells the authenticator, in case the token is stale. Returns the same rejection. */
         private Input.Refused noted(Input.Refused why) {
             core.authenticator.refused(bearer, why.reason());
             return why;

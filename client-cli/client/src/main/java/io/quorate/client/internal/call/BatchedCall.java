@@ -26,8 +26,8 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
 
     /**
      * Each compare or operation of a transaction counts as at least this many bytes of a batch.
-     * That limits their number in a batch, because the leader sends no heartbeat while it parses
-     * and checks them.
+     * This caps how many of them one batch holds. The cap is needed because the leader sends no
+     * heartbeat while it parses and checks a batch.
      */
     private static final int TXN_PART_BYTES_MIN =
             PipelineMachine.BATCH_BYTES_MAX / PipelineMachine.BATCH_OPERATIONS_MAX;
@@ -118,8 +118,9 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
     }
 
     /**
-     * The operation, with a get made linearizable unless it reads a past revision. Used when the
-     * pipeline has moved to another member, which may not have applied its earlier writes yet.
+     * Returns the operation, but makes a get linearizable unless it reads a past revision. Used
+     * after the pipeline has moved to another member. That member may not have applied the
+     * pipeline's earlier writes yet.
      */
     PipelineOperation linearizableOperation() {
         RequestContext asked = operation.getGet().getContext();

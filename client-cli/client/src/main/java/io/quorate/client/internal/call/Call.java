@@ -123,7 +123,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return this;
     }
 
-    /** Makes the call report its duration to the metrics. The public API times its own calls. */
+    /** Records this call's duration in the metrics. Public API calls are timed separately. */
     final Call<Q, R> timed() {
         isTimed = true;
         begunNanos = System.nanoTime();

@@ -41,7 +41,7 @@ public final class ClientContext {
     private int outstanding;
     private volatile boolean closed;
 
-    /** {@code token} is one to reuse, which another client obtained with the same password. */
+    /** If present, {@code token} is reused from another client that has the same password. */
     public ClientContext(ClientSettings settings, Optional<Authenticator.Bearer> token) {
         Optional<String> exposed = settings.exposedEndpoint();
         if (settings.login().isPresent() && exposed.isPresent())

@@ -68,8 +68,8 @@ public final class GroupHandle {
     }
 
     /**
-     * Whether this group is a quorum keyspace. That has no leader, so the client sends its calls to
-     * the member that answered its last write.
+     * Whether this group is a quorum keyspace. A quorum keyspace has no leader, so the client sends
+     * calls to the member that answered the client's last write.
      */
     public boolean isRing() {
         return isRing;
@@ -127,7 +127,7 @@ public final class GroupHandle {
         return headers;
     }
 
-    /** The headers for a call that finds the leader itself: members redirect it, not forward it. */
+    /** Headers that ask a follower to redirect the call to the leader, instead of forwarding it. */
     private Metadata directHeaders(long clusterId) {
         if (clusterId != directClusterId) {
             directClusterId = clusterId;

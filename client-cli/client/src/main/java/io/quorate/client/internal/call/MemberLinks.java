@@ -37,7 +37,7 @@ public final class MemberLinks {
             return member.equals(ANY) || member.equals(node);
         }
 
-        /** The failure for a call that {@code node} answered instead of the intended member. */
+        /** The failure to report when {@code node} answers instead of the intended member. */
         Failure missed(Endpoint asked, String node) {
             return Failures.notDone(
                     Reason.UNREACHABLE, asked.address() + ": " + node + " answers there");

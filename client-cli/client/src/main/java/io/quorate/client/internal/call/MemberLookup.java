@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds a connection that reaches a given member. It tries the member's own address, then the
- * client's endpoints, and sends a status request on each to learn who answers. If another member
- * answers, that one is asked to forward requests. If it cannot, the lookup reconnects, because a
+ * Finds a connection that reaches a given member. The lookup tries the member's own address, then
+ * the client's endpoints. On each, a status request reveals who answers. A different member that
+ * answers is asked to forward requests. If that member cannot, the lookup reconnects, because a
  * load balancer may then pick the right member. Runs on the event loop.
  */
 final class MemberLookup {
@@ -31,14 +31,14 @@ final class MemberLookup {
     private static final long HEDGE_NANOS = 500_000_000L;
 
     /**
-     * The most reconnects of a lookup while no member has answered yet. Once one answers, the limit
-     * is set from the cluster's size.
+     * How many times a lookup may reconnect before any member has answered. After the first answer,
+     * the limit depends on the cluster's size.
      */
     private static final int REDIALS_FIRST = 3;
 
     /**
-     * Limits a lookup's reconnections to this number times the cluster size. A random load balancer
-     * then misses the wanted member in only about 2 percent of lookups.
+     * A lookup reconnects at most this many times per cluster member. Behind a load balancer that
+     * picks members at random, only about 2 percent of lookups then miss the wanted member.
      */
     private static final int ROUNDS_MAX = 4;
 
@@ -184,9 +184,10 @@ final class MemberLookup {
         }
 
         /**
-         * Accepts this connection if the wanted member answered on it. A member of an older release
-         * answers in its own name instead of forwarding the request. If another lookup has found a
-         * connection meanwhile, that one is kept, because replacing it would leak it.
+         * Accepts this connection if the response came from the wanted member. That needs a check,
+         * because a member of an older release answers itself instead of forwarding the request. If
+         * another lookup has found a connection meanwhile, that connection is kept: replacing it
+         * would leak it.
          */
         private void end(StatusResponse status) {
             boolean hasAnother = !core.memberLinks.known(target).orElse(path).equals(path);
@@ -199,8 +200,9 @@ final class MemberLookup {
         }
 
         /**
-         * Records this connection's failure. The lookup reports only one: the first failure at the
-         * member's own address, or else the first of all.
+         * Records this connection's failure. The lookup reports only one failure to its caller. It
+         * prefers the first failure at the member's own address, and otherwise takes the earliest
+         * one.
          */
         private void note(Failure why) {
             boolean isFirst = number == 1 && !isNoted;

@@ -34,7 +34,7 @@ public final class Registration {
         this.tenure = new Tenure(id, TimeUnit.MILLISECONDS.toNanos(ttlMs));
     }
 
-    /** A lookup that registers the client with a group when a call first waits for it. */
+    /** Registers the client with a group lazily, when the first call needs the registration. */
     static SharedLookup<Registration> lookup(GroupHandle group) {
         return new SharedLookup<>(
                 group.core, (deadline, found, failed) -> register(group, deadline, found, failed));
@@ -57,7 +57,7 @@ public final class Registration {
         new UnaryCall<>(group, method, request, machine, handler).asBackground().timed().run();
     }
 
-    /** Whether the lookup holds a registration for exactly-once writes, and that has expired. */
+    /** Whether the lookup holds an expired registration for exactly-once writes. */
     public static boolean hasExpired(SharedLookup<Registration> lookup) {
         return lookup.known().filter(Registration::isExpired).isPresent();
     }

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds a keyspace's group by asking group 1, which lists all keyspaces, to describe it. Either the
- * response or a redirect names the group. The first few attempts are linearizable whatever level
- * the caller chose, because a partitioned member may still list a deleted keyspace.
+ * Finds a keyspace's group. It asks group 1, which lists all keyspaces, to describe the keyspace.
+ * Either the response or a redirect names the group. The first few attempts are linearizable, even
+ * if the caller chose a weaker consistency level. A partitioned member might otherwise report a
+ * deleted keyspace.
  */
 final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
 
@@ -93,8 +94,8 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
     }
 
     /**
-     * Treats two failures as results. A redirect names the keyspace's group. And a server too old
-     * to describe keyspaces has them all in group 1.
+     * Two failures still answer the lookup. A redirect names the keyspace's group. UNSUPPORTED
+     * comes from an old server, which keeps all keyspaces in group 1.
      */
     @Override
     protected void failed(Failure why) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** The client's cache of known groups, and of each keyspace's group. Owned by the event loop. */
 public final class Routes {
 
-    /** The cache is cleared above this many keyspaces and groups; by then most are deleted ones. */
+    /** The cache is cleared at more entries than this. By then, most are for deleted keyspaces. */
     private static final int REMEMBERED_MAX = 16_384;
 
     /** The handle of group 1, which holds the cluster's metadata. May be read from any thread. */
@@ -112,8 +112,8 @@ public final class Routes {
     }
 
     /**
-     * Forgets a keyspace's cached group, which has answered that it does not hold the keyspace. Any
-     * group but group 1 exists for just one keyspace, so it is also marked as deleted.
+     * Forgets a keyspace's cached group, after that group denied holding the keyspace. Also marks
+     * the group as deleted, unless it is group 1: every other group exists for just one keyspace.
      */
     public void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
@@ -128,14 +128,14 @@ public final class Routes {
     }
 
     /**
-     * Whether a route leads to a deleted group. Group numbers only grow, so a recreated keyspace's
-     * new group has a higher one.
+     * Whether a route leads to a deleted group. If a keyspace is recreated, its new group has a
+     * higher number than the deleted one, because group numbers only grow.
      */
     boolean hasEnded(KeyspaceRoute route) {
         return groupNumber(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }
 
-    /** Whether this client has ever seen a keyspace of this name outside group 1, the default. */
+    /** Whether this client has ever seen a keyspace of this name in a group other than group 1. */
     public boolean hadOwnGroup(String keyspace) {
         return ofEndedGroups.containsKey(keyspace)
                 || known(keyspace).orElse(Floors.FIRST_GROUP) != Floors.FIRST_GROUP;

@@ -63,7 +63,7 @@ public final class SharedLookup<T> {
         return known;
     }
 
-    /** Sets the result, which may come from another source, and resumes the waiting calls. */
+    /** Sets the result and resumes the waiting calls. The result need not come from this lookup. */
     void learn(T response) {
         while (!waiters.isEmpty()) {
             Waiter next = waiters.iterator().next();

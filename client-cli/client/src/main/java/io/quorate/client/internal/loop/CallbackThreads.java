@@ -29,7 +29,7 @@ final class CallbackThreads implements Executor {
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile long endedBefore;
 
-    /** Checks for stalled callbacks on the JDK's timer, as they may outlive the event loop. */
+    /** Uses the JDK's timer to detect stalls, because callbacks may outlive the event loop. */
     CallbackThreads() {
         this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
@@ -70,8 +70,9 @@ final class CallbackThreads implements Executor {
     }
 
     /**
-     * Adds a thread by raising the pool's core size above its current number of threads. That
-     * number can exceed the core size, when blocked threads remain after the pool was shrunk.
+     * Adds a thread by raising the pool's core size above the current thread count. The thread
+     * count can exceed the old core size, because blocked threads stay alive after the pool
+     * shrinks.
      */
     private void addThread() {
         int threads = Math.max(pool.getCorePoolSize(), pool.getPoolSize());

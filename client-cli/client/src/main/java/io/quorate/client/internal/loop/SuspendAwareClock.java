@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 
 /**
  * A clock that also counts the time in which the machine was suspended. On Linux, {@link
- * System#nanoTime} stops then, so a lease that ended meanwhile would seem to be held. This class
- * compares it with a second clock, and adds the difference. Thread-safe.
+ * System#nanoTime} stops during a suspension, so an expired lease could seem to be held. This class
+ * compares {@code nanoTime} with a clock that keeps running, and adds the difference. Thread-safe.
  *
- * <p>Compare its times only with each other.
+ * <p>Compare this clock's times only with each other.
  */
 public final class SuspendAwareClock {
 
@@ -24,8 +24,8 @@ public final class SuspendAwareClock {
     private long aheadNanos = Long.MIN_VALUE;
 
     /**
-     * @param monotonic an exact clock that may stop
-     * @param sinceBoot a clock that never stops. It may be coarse, but never ahead
+     * @param monotonic an exact clock that may stop while the machine is suspended
+     * @param sinceBoot a clock that never stops. It may be coarse, but must never run ahead
      */
     SuspendAwareClock(LongSupplier monotonic, LongSupplier sinceBoot) {
         this.monotonic = monotonic;
@@ -54,7 +54,7 @@ public final class SuspendAwareClock {
         }
     }
 
-    /** Hundredths of a second since the machine was booted, suspended or not. */
+    /** The time since boot in hundredths of a second, including time spent suspended. */
     private static final class SinceBoot implements LongSupplier {
 
         private static final Path UPTIME = Path.of("/proc/uptime");

@@ -5,9 +5,9 @@ import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 
 /**
- * The buffer allocator of all clients in a process. The small pieces of a request come from the
- * heap, which is cheaper than a pool, and {@link WriteCoalescer} copies them anyway. Other buffers
- * come from a pool like gRPC's own. Thread-safe.
+ * The buffer allocator of all clients in a process. It puts the small pieces of a request on the
+ * heap: that is cheaper than pooling, and {@link WriteCoalescer} copies those pieces anyway. Other
+ * buffers come from a pool like gRPC's own. Thread-safe.
  */
 final class BufferAllocator extends PooledByteBufAllocator {
 

@@ -20,8 +20,8 @@ public final class CacheBypassingResolver implements HostNames {
 
     /**
      * How many letters of a host name are varied between upper and lower case, to bypass the JVM's
-     * case-sensitive DNS cache. Five give 31 other spellings, one per second, so each has left the
-     * 30-second cache before it is used again.
+     * case-sensitive DNS cache. Five letters give 31 other spellings. One spelling is used per
+     * second, so each has expired from the 30-second cache before it is used again.
      */
     private static final int LETTERS_MAX = 5;
 
@@ -40,7 +40,7 @@ public final class CacheBypassingResolver implements HostNames {
     private final Function<String, List<InetAddress>> system;
     private final Map<String, CachedLookup> lastLookups = new ConcurrentHashMap<>();
 
-    /** {@code clock} is monotonic, in nanoseconds, and process-wide, like the shared cache. */
+    /** {@code clock} gives monotonic nanoseconds. Like the DNS cache, it must be process-wide. */
     public CacheBypassingResolver(LongSupplier clock) {
         this(clock, SystemLookup.GETENT::find);
     }
@@ -56,9 +56,9 @@ public final class CacheBypassingResolver implements HostNames {
     }
 
     /**
-     * Bypasses the JVM's DNS cache by varying the case of the name's letters. Falls back to the
-     * original name, as some hosts files are case-sensitive. A name too short to vary is first
-     * looked up with {@code getent}.
+     * Bypasses the JVM's DNS cache by varying the case of the name's letters. If that lookup fails,
+     * tries the original name, because some hosts files are case-sensitive. A name with too few
+     * letters to vary is first looked up with {@code getent}.
      */
     @Override
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
@@ -73,8 +73,8 @@ public final class CacheBypassingResolver implements HostNames {
     }
 
     /**
-     * Whether the host name has too few letters to bypass the JVM's DNS cache by varying their
-     * case. False for an IP address.
+     * Whether the host name has too few letters for this class's way of bypassing the JVM's DNS
+     * cache, which is to vary the letter case. False for an IP address.
      */
     private static boolean isShortName(String host) {
         long letters = host.chars().filter(Character::isLetter).count();

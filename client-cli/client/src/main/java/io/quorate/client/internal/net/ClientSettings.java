@@ -19,7 +19,7 @@ import java.util.function.IntPredicate;
  * @param addresses the configured endpoints, host:port each
  * @param executor runs users' callbacks; if empty, the client's own threads do
  * @param isBatchingWorthwhile whether to batch the next call, given how many are outstanding
- * @param reconnected counts a connection that replaces an earlier one
+ * @param reconnected called for each connection that replaces an earlier one, to count it
  */
 public record ClientSettings(
         List<String> addresses,

@@ -7,8 +7,9 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /**
- * Looks up the name of one endpoint for all its links. Once an address has failed, it always
- * bypasses the JVM's cache, which may still hold that address. Safe to share between threads.
+ * Resolves one endpoint's host name, for all connections to that endpoint. After an address has
+ * failed, all later lookups bypass the JVM's DNS cache, which may still hold that address. Safe to
+ * share between threads.
  */
 final class EndpointName {
 

@@ -55,13 +55,13 @@ public final class Link {
     /** The silence after which a connection with calls is pinged, and the timeout of that ping. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
-    /** Offers no compression, which saves a header. Members never compress responses. */
+    /** Advertises no compression, which saves a header. Members never compress responses anyway. */
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
     /**
-     * The most watches per connection. A server allows 10,000, but with fewer, a broken connection
-     * interrupts fewer watches.
+     * The most watches that the client puts on one connection. A server allows 10,000. The client's
+     * limit is lower, so that a broken connection interrupts fewer watches.
      */
     public static final int WATCHES_MAX = 1_000;
 
@@ -112,7 +112,7 @@ public final class Link {
         this.lastResetNanos = nowNanos - reconnectIntervalNanos;
     }
 
-    /** Looks a host name up outside the event loop. An IP address needs no lookup. */
+    /** Makes the channel resolve a host name off the event loop. An IP address needs no lookup. */
     private NettyChannelBuilder builder(Address address, ChannelCredentials credentials) {
         if (address.isLiteral()) {
             InetAddress host = IpLiteral.parse(address.host());
@@ -157,7 +157,7 @@ public final class Link {
         var unused = channel.getState(true);
     }
 
-    /** Sets the reconnector, which may move this link to another member behind the same address. */
+    /** Sets the reconnector, which redials so that a load balancer may pick a healthier member. */
     void reconnectBy(Reconnector its) {
         reconnector = Optional.of(its);
     }
@@ -187,8 +187,8 @@ public final class Link {
     }
 
     /**
-     * Looks up the name of an unresponsive endpoint again. If the address has changed, gRPC leaves
-     * the old one, even if it is still connected there.
+     * Resolves the host name of an unresponsive endpoint again. If the IP address has changed, gRPC
+     * switches to the new address, even if it is still connected to the old one.
      */
     public void resolveAgain(long nowNanos) {
         if (!hasName || nowNanos - lastResolveNanos < RESOLVE_INTERVAL_NANOS) return;

@@ -39,7 +39,7 @@ public final class Links {
 
     private final EndpointLinks[] byIndex = new EndpointLinks[Routing.ADDRESSES_MAX];
 
-    /** {@code routing} is that of group 1, the metadata group. All groups use its endpoints. */
+    /** {@code routing} belongs to group 1, the metadata group. All groups share its endpoints. */
     public Links(ClientSettings settings, ClientLoop loop, Routing routing) {
         this.settings = settings;
         this.loop = loop;

@@ -12,8 +12,8 @@ import io.quorate.client.core.Routing;
 final class Reconnector {
 
     /**
-     * The average time between reconnects, at the highest allowed rate. The rate is limited because
-     * gRPC keeps each old connection open for 5 s.
+     * The rate limit for reconnects, as the least average time between two of them. The rate is
+     * limited because gRPC keeps each old connection open for 5 s.
      */
     private static final long PACE_NANOS = 1_000_000_000L;
 
@@ -26,7 +26,10 @@ final class Reconnector {
      */
     private static final long HANDSHAKE_NANOS = 1_000_000_000L;
 
-    /** The handshake timeout with TLS, which is slower on a busy member and costly to abandon. */
+    /**
+     * The handshake timeout with TLS. It is longer, because a TLS handshake is slower on a busy
+     * member and costly to abandon.
+     */
     private static final long TLS_HANDSHAKE_NANOS = 2 * HANDSHAKE_NANOS;
 
     private static final long HANDSHAKE_NANOS_MAX = 8 * HANDSHAKE_NANOS;
@@ -50,8 +53,9 @@ final class Reconnector {
     }
 
     /**
-     * After a failed attempt, reconnects to reach another member if the endpoint may be a load
-     * balancer whose member is unhealthy. Rate-limited. Ignores attempts on earlier connections.
+     * Handles a failed attempt. The endpoint may be a load balancer in front of an unhealthy
+     * member. If so, this reconnects in order to reach another member, at a limited rate. Attempts
+     * that began before the last reconnect are ignored.
      */
     void failed(Routing group, long beganNanos, long nowNanos) {
         if (!group.isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;

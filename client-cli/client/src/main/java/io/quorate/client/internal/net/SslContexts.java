@@ -18,7 +18,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
-/** Builds Netty's contexts for TLS. gRPC turns the check of host names on for each connection. */
+/** Builds Netty's TLS contexts. Host name checks are enabled by gRPC, for each connection. */
 public final class SslContexts {
 
     /** Which TLS implementation to use. */

@@ -27,7 +27,7 @@ public record GroupLeg(
         long deadlineNanos,
         Optional<RoutedCall<?>> router) {
 
-    /** The call's position in the start order of all calls; 0 if it cannot be rerouted. */
+    /** The call's sequence number, in the order that calls began; 0 if it cannot be rerouted. */
     public long turn() {
         return router.isPresent() ? router.get().turn : 0;
     }

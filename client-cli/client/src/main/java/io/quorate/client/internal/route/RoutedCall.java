@@ -43,8 +43,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     long turn;
 
     /**
-     * @param given the group of the call; empty if the client has to find that of the keyspace
-     * @param registrations present if the call needs an exactly-once registration
+     * @param given the group to call; if empty, the client has to find the keyspace's group
+     * @param registrations present if the client must first register for exactly-once writes
      * @param maker creates the call for one group; may throw a {@link NotSentException}
      * @param failed is called if the call fails before it is sent to a group, or while it is
      *     rerouted
@@ -81,8 +81,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to skip looking up the keyspace's group, and guess that it is group 1, the default.
-     * Under load the client does not guess, because a wrong guess would get many calls refused.
+     * Whether to send the call to group 1, the default, without looking up the keyspace's group.
+     * Under load the client looks the group up, because a wrong guess would get many calls refused.
      */
     private boolean triesFirstGroup() {
         return switch (mode) {
@@ -115,8 +115,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Handles a failure to look up the keyspace's group or, if the group is already known, to
-     * register with it for exactly-once writes.
+     * Handles a failure before the call is sent. If the group is unknown, the lookup of the
+     * keyspace's group failed. Otherwise the registration for exactly-once writes failed.
      */
     private void lookupFailed(Failure why) {
         if (group == null && firstGroupStandsIn(why)) enter(Floors.FIRST_GROUP);
@@ -124,9 +124,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to send a call to group 1 although its keyspace was not found. The keyspaces in group
-     * 1 share its leases and history, so calls about leases or history still work after the
-     * keyspace is deleted. False if the keyspace had its own group.
+     * Whether to send a call to group 1 although its keyspace was not found. All keyspaces in group
+     * 1 share one set of leases and one history. So calls about leases or history still work after
+     * such a keyspace is deleted. False if the keyspace had its own group.
      */
     private boolean firstGroupStandsIn(Failure why) {
         boolean isMissing =

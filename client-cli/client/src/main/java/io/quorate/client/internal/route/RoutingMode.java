@@ -8,9 +8,9 @@ public enum RoutingMode {
      */
     GUESSED,
     /**
-     * The client always sends the call to group 1 first, which holds the directory of keyspaces. If
-     * the keyspace is not in that group, it retries at the right one. For requests that describe,
-     * change or repair a keyspace.
+     * The client always sends the call first to group 1, which holds the directory of keyspaces. If
+     * the keyspace lives in another group, the client retries in that group. This mode is for
+     * requests that describe, change or repair a keyspace.
      */
     BY_DIRECTORY,
     /**
