@@ -237,11 +237,17 @@ final class UserLimitsTest {
                 socket.setReceiveBufferSize(4096);
                 socket.connect(new InetSocketAddress(to.host(), to.port()));
                 String allKeys = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";
-                String head =
-                        "POST /v3/kv/range HTTP/1.1\r\nhost: localhost\r\nauthorization: %s\r\n"
-                                + "content-length: %d\r\n\r\n";
-                socket.getOutputStream()
-                        .write((head.formatted(lazy, allKeys.length()) + allKeys).getBytes(UTF_8));
+                String request =
+                        """
+                        POST /v3/kv/range HTTP/1.1\r
+                        host: localhost\r
+                        authorization: %s\r
+                        content-length: %d\r
+                        \r
+                        %s\
+                        """
+                                .formatted(lazy, allKeys.length(), allKeys);
+                socket.getOutputStream().write(request.getBytes(UTF_8));
                 assertEquals(
                         "HTTP/1.1 200", new String(socket.getInputStream().readNBytes(12), UTF_8));
 

@@ -158,7 +158,7 @@ final class EtcdCall {
 
     /** Sends a unary response, which counts toward the user's memory limit until it is read. */
     <A extends Message> void respond(StreamObserver<A> responses, A response) {
-        context.run(() -> CallMeter.ofCall().holdResponse(response));
+        CallMeter.of(context).holdResponse(response);
         Responses.send(responses, response);
     }
 
@@ -335,7 +335,7 @@ final class EtcdCall {
                 result.completeExceptionally(failure.get());
                 return;
             }
-            context.run(() -> CallMeter.ofCall().holdAtLeast(request.getSerializedSize()));
+            CallMeter.of(context).holdAtLeast(request.getSerializedSize());
             var _ = pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs())).thenRun(this::next);
         }
 

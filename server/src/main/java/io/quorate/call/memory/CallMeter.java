@@ -80,6 +80,10 @@ public final class CallMeter extends ServerStreamTracer {
         return OF_CALL.get();
     }
 
+    public static CallMeter of(Context call) {
+        return OF_CALL.get(call);
+    }
+
     /**
      * Sets the handler that ends the call when its requests exceed the memory budget.
      *
