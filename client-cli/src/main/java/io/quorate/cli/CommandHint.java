@@ -61,7 +61,7 @@ final class CommandHint {
 
     private CommandHint() {}
 
-    /** {@code typed} is a word that is not a command; {@code commands} are those valid there. */
+    /** Suggests one of the valid {@code commands} for the unknown command {@code typed}. */
     static Optional<String> of(String typed, Collection<String> commands) {
         String equivalent = OF_OTHER_TOOLS.getOrDefault(typed, "");
         if (commands.contains(equivalent.split(" ", 2)[0])) return Optional.of(equivalent);

@@ -266,7 +266,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
                 .optionListHeading("%n")
                 .commandListHeading("%nCommands:%n");
         if (command.getCommand() instanceof CommandGroup) {
-            // For a group such as 'kvctl lease', only the subcommands' help lists options.
+            // A parent command such as 'kvctl lease' lists no options; its subcommands do.
             var sections = new ArrayList<>(help.sectionKeys());
             sections.removeAll(List.of(SECTION_KEY_OPTION_LIST_HEADING, SECTION_KEY_OPTION_LIST));
             help.sectionKeys(sections);

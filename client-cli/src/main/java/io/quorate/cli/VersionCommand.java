@@ -14,7 +14,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Prints the version. {@code kvctl version} alone answers before picocli and gRPC are loaded. */
+/** Prints the version. A plain {@code kvctl version} prints it without loading picocli or gRPC. */
 @Command(
         name = "version",
         description = "Prints the version of this kvctl.",

@@ -19,7 +19,7 @@ public record Address(String host, int port) {
 
     private static final int PORT_DIGITS_MAX = 5;
 
-    /** The longest address text: a DNS name (RFC 1035, section 2.3.4), brackets, colon and port. */
+    /** The length limit: ample for a DNS name (RFC 1035, 2.3.4), brackets, colon and port. */
     private static final int CHARACTERS_MAX = 300;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9.-]+");

@@ -4,11 +4,11 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * The parts of {@code host:port}, {@code 1.2.3.4:port} or {@code [::1]:port}. Any text can be
- * split. The caller decides what it accepts: a listener may have port 0 and a name that gRPC cannot
- * dial.
+ * The parts of {@code host:port}, {@code 1.2.3.4:port} or {@code [::1]:port}. Splitting never
+ * fails, and the caller decides which parts are valid. For example, a listener may have port 0 and
+ * a name that gRPC cannot dial.
  *
- * @param host without the brackets of a valid IPv6 address
+ * @param host the host; a valid IPv6 address has its brackets removed
  * @param portText what follows the last colon; empty if there is no colon
  */
 public record AddressSyntax(HostKind kind, String host, String portText) {

@@ -22,7 +22,10 @@ import java.util.Optional;
  */
 public final class BackupFrame {
 
-    /** The latest backup format version. Its header lists the backup's groups, except group 1. */
+    /**
+     * The latest backup format version. Its header lists the groups in the backup, except the
+     * metadata group (group 1).
+     */
     public static final int VERSION_GROUPS = 2;
 
     /** The size of a {@link #sha256} hash. */
@@ -34,7 +37,7 @@ public final class BackupFrame {
     /** The size of the random id that precedes the list of groups in the header. */
     private static final int NAME_BYTES = 16;
 
-    /** The limit on a manifest or group list when reading; above the largest real manifest. */
+    /** The largest manifest or group list that a reader accepts. Real manifests are smaller. */
     private static final int HASHED_BYTES_MAX = 8 << 20;
 
     private BackupFrame() {}
@@ -50,8 +53,8 @@ public final class BackupFrame {
 
     /**
      * Writes the header. A backup of several groups also gets a random id. Without the id, two
-     * backups could begin with the same bytes, because both may begin with the same snapshot of
-     * group 1.
+     * backups could begin with the same bytes, because both may begin with the same snapshot of the
+     * metadata group.
      */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {
@@ -115,7 +118,7 @@ public final class BackupFrame {
                     };
         }
 
-        /** The numbers of the backup's groups after group 1, in file order. */
+        /** The numbers of all groups in the backup except group 1, in file order. */
         public List<Integer> otherGroups() {
             ByteBuffer list = ByteBuffer.wrap(groupList.orElse(new byte[0]));
             List<Integer> groups = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.quorate.wire;
 
 import io.grpc.Metadata;
 
-/** The header that names the group which a call is for. A call without it is for group 1. */
+/** The header that names a call's target group. Without it, the call goes to the metadata group. */
 public final class GroupHeader {
 
     /** The header's key. Its value is the group's number in decimal digits. */

@@ -11,7 +11,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Reads a private key in the formats PKCS#8, PKCS#1 and SEC1. No message quotes the key. */
+/** Reads a private key in the formats PKCS#8, PKCS#1 and SEC1. Errors never quote the key. */
 final class PrivateKeys {
 
     /** A signature algorithm for each supported kind of key. */

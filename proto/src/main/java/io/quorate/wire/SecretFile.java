@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads a file that holds one password or API key, in UTF-8. No message shows the secret. */
+/** Reads a file that holds one password or API key, in UTF-8. Errors never show the secret. */
 public final class SecretFile {
 
     /** The extra bytes allowed around a secret: a byte order mark and a line end. */

@@ -14,7 +14,7 @@ public final class TokenText {
     /** The prefix of a token's text, with the format's version. No binary token begins with it. */
     public static final String PREFIX = "q1.";
 
-    /** The prefix of a session token that covers groups beyond group 1. Older clients reject it. */
+    /** The prefix of a session token that covers non-metadata groups. Older clients reject it. */
     public static final String PREFIX_OF_GROUPS = "q2.";
 
     /** The longest text that is read; a token is far shorter. */

@@ -133,8 +133,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void read() {
-            // The caller is identified, so lift the memory limits for unauthenticated calls. They
-            // may apply to an etcd call whose credential this lagging node did not know at first.
+            // Lift the memory limits for unauthenticated calls once the caller is identified. An
+            // etcd call starts under those limits if this node lags and does not know its
+            // credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             if (type != MethodType.UNARY) access.opened(this);
             // Ask for two requests, so the service can reject a unary call that sends a second.
@@ -215,7 +216,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
                     .flatMap(usage -> usage.admit(request, spec.cost(), meter));
         }
 
-        /** Takes an authorized request. Holds a single request until the client half-closes. */
+        /** Takes an authorized request. A call's only request waits for the client's half-close. */
         private void accept(Q request) {
             authorizer.admitted();
             if (first.isEmpty() && !call.isStarted()) {

@@ -50,7 +50,7 @@ public record MethodSpec<Q>(
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
-        /** Not routed by keyspace: the request goes to the group in its header, or else group 1. */
+        /** No keyspace: the request goes to the group in its header, or else the metadata group. */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);
 
@@ -68,7 +68,8 @@ public record MethodSpec<Q>(
     }
 
     /**
-     * The default spec of a method: any member serves it, and only a header can select its group.
+     * The default spec of an API method: any member serves its calls. Only a gRPC header can select
+     * a call's consensus group, not the request's content.
      *
      * @throws IllegalStateException if the method's proto file gives it no access policy
      */

@@ -86,7 +86,7 @@ public final class Router {
         groups.values().forEach(group -> group.calls().stop());
     }
 
-    /** The group that the headers name, or else group 1. Throws a gRPC error if invalid. */
+    /** The group named in the headers, by default 1. Throws a gRPC error for an invalid number. */
     static GroupId groupOf(Metadata headers) {
         try {
             return namesGroup(headers)
@@ -114,15 +114,15 @@ public final class Router {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Send exactly-once writes and session requests to group 1 instead of routing them by
-        // keyspace. A client id is valid in only one group, and the Java client 0.1.0 assumes that
-        // all revisions in a session are group 1's. If another group has the keyspace, group 1
-        // returns an error that tells the client which header to set.
+        // Send exactly-once writes and session requests to group 1, the default, instead of routing
+        // them by keyspace. A client id is valid in only one group, and the Java client 0.1.0
+        // assumes that all of a session's revisions come from group 1. If the keyspace is in
+        // another group, group 1 returns an error that tells the client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum keyspace. The cluster header identifies
-        // such a client. Group 1 refuses the request instead, and its error names the keyspace's
-        // kind. Only then does the client send the quorum options and causal contexts that a quorum
-        // keyspace needs.
+        // A Java client, recognized by its cluster header, must first learn that a keyspace is a
+        // quorum keyspace. Only then does it send the required quorum options and causal contexts.
+        // So do not route its request to a quorum keyspace. Let group 1, the default group, refuse
+        // the request with an error that names the keyspace's kind.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }
@@ -149,8 +149,8 @@ public final class Router {
     }
 
     /**
-     * Of the request's keyspaces, the one whose group has the lowest number. An unknown keyspace
-     * counts as being in group 1.
+     * Returns the request's keyspace with the lowest group number. An unknown keyspace counts as
+     * being in the metadata group, which has number 1.
      */
     private Optional<String> lowest(Target target) {
         List<String> names = target.keyspaces();

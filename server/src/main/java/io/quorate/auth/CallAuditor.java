@@ -44,7 +44,7 @@ final class CallAuditor implements AuditedCall.Origin {
         return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
-    /** Whether a call may run only if it is audited. True for sign-ins and administration only. */
+    /** Whether to refuse a call while the audit log is unwritable: only sign-in and admin calls. */
     private static boolean needsLine(AccessPolicy policy) {
         return switch (policy) {
             case ACCESS_OPEN,

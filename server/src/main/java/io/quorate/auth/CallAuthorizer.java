@@ -37,14 +37,17 @@ public final class CallAuthorizer {
 
         record Allowed() implements Verdict {}
 
-        /** Refused, maybe by stale rights. Final only after catching up with the leader. */
+        /**
+         * Refused by this node's copy of the permissions, which may be stale. The refusal is final
+         * only after the node has caught up with the leader.
+         */
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller seems to lack a permission, but the call is not refused yet. For example, it
-         * may be a retry of a write that is already applied. This node first catches up with the
-         * leader, in case the permission was just granted. Then the call goes on, and a later check
-         * decides.
+         * The caller seems to lack a permission, but the call is not refused yet, because it may be
+         * a retry of a write that is already applied. The permission may also have just been
+         * granted, so this node first catches up with the leader. Then the call goes on, and a
+         * later check decides.
          */
         record Doubtful() implements Verdict {}
 
@@ -199,7 +202,7 @@ public final class CallAuthorizer {
         return user == null ? "#" + number : user.name();
     }
 
-    /** Rate-limits a user's change to its own account. Returns the refusal, if any. */
+    /** Applies the rate limit on changes to the caller's own account. Returns any refusal. */
     public Optional<StatusRuntimeException> chargeOwnChange() {
         if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
         return limitedCaller()
@@ -233,8 +236,8 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse to enable open mode, which gives root's rights only to anonymous callers. This
-        // node is configured to reject anonymous callers, so nobody could sign in or add a user.
+        // Refuse to enable open mode, in which only anonymous callers have root's rights. This node
+        // is configured to reject anonymous callers, so nobody could sign in or add a user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());

@@ -20,7 +20,10 @@ final class CryptoWorker {
     private final Executor loop;
     private final ThreadPoolExecutor thread;
 
-    /** {@code work} names what waits in the queue, such as "passwords". */
+    /**
+     * Creates a worker with a queue of {@code places} tasks. {@code work} names the thread and the
+     * kind of task, such as "passwords".
+     */
     CryptoWorker(String work, int places, Executor loop) {
         this.work = work;
         this.loop = loop;

@@ -30,7 +30,7 @@ public final class KnownRights {
     private final Map<GroupId, KeyValueMachine> otherGroups = new HashMap<>();
     private final Supplier<Directory> directory;
 
-    /** Group 1's state, in its own field to save a dozen map lookups per call. */
+    /** The metadata group's state. It has its own field to save a dozen map lookups per call. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     /** {@code directory} gives the newest keyspace directory that this node has seen. */
@@ -48,7 +48,7 @@ public final class KnownRights {
         else otherGroups.remove(group);
     }
 
-    /** Group 1's users and roles. Other groups' copies lack the password and API key hashes. */
+    /** The metadata group's users and roles. Only this copy has password and API key hashes. */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
     }
@@ -95,19 +95,19 @@ public final class KnownRights {
         return first.orElseThrow().epoch();
     }
 
-    /** Whether this id belongs to a consensus group on this node, rather than a ring. */
+    /** Whether this id names a consensus group on this node, rather than a quorum keyspace. */
     boolean hasLog(GroupId group) {
         return group.isFirst() ? first.isPresent() : otherGroups.containsKey(group);
     }
 
-    /** Whether this node's applied state of group 1 has a keyspace with this name. */
+    /** Whether the metadata group, as applied on this node, has a keyspace with this name. */
     public boolean hasKeyspace(String name) {
         return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
     }
 
     /**
-     * Looks up a keyspace's id by name: first in the given group, then in group 1's list of all
-     * keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
+     * Looks up a keyspace's id by name: first in the given group, then in the metadata group (group
+     * 1), which lists all keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
      */
     int keyspace(GroupId group, String name) {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;

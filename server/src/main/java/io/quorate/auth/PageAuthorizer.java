@@ -37,8 +37,9 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user, by the same access policy as the status call. Most other policies
-     * refuse calls on a node that has long had no leader, but the console must still open there.
+     * Requires a signed-in user. Uses the status call's access policy, so that the console opens
+     * even on a node that has had no leader for a long time. Most other policies refuse calls
+     * there.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);

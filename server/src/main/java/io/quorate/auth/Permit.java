@@ -116,7 +116,7 @@ public final class Permit {
                 : command;
     }
 
-    /** Authorizes a read by the permissions in {@code state}, unless this node has newer ones. */
+    /** Authorizes a read, using the newer of the accounts in {@code state} and on this node. */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
     }
@@ -128,8 +128,8 @@ public final class Permit {
     }
 
     /**
-     * A guard that checks the caller's read permission again when the read is served. {@code keys}
-     * maps the keyspace's id to the keys to check, because the id is not known any earlier.
+     * A guard that checks the caller's read permission again when the read is served. Only then is
+     * the keyspace's id known, so {@code keys} is a function from that id to the keys to check.
      */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {
@@ -185,7 +185,7 @@ public final class Permit {
                 });
     }
 
-    /** The caller as an owner of leases. This determines which leases the caller may see. */
+    /** The caller's identity for lease ownership, which decides whose leases the caller may see. */
     public Owner owner(KeyValueMachine state) {
         return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
     }

@@ -14,8 +14,8 @@ public interface ReadGuard {
     Access authorize(KeyValueMachine state, int keyspace);
 
     /**
-     * The keys of the read. A linearizable read waits while a cross-group transaction locks any of
-     * them.
+     * The keys that the read covers. A linearizable read waits while a cross-group transaction has
+     * locked any of these keys.
      */
     default Optional<KeySpan> keys(int keyspace) {
         return Optional.empty();

@@ -134,7 +134,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
     }
 
-    /** The context of the request in an operation of a pipeline. */
+    /** The {@code context} field of the request that a pipeline operation wraps. */
     public static RequestContext contextOf(PipelineOperation operation) {
         return switch (operation.getOperationCase()) {
             case PUT -> operation.getPut().getContext();

@@ -23,7 +23,7 @@ final class DiskStatsTracker {
     private volatile long journalBytes;
     private volatile long journalSyncNanos;
 
-    /** Reads the journal directly, so it must run before the journal's thread starts. */
+    /** This constructor reads the journal, so call it before the journal's thread starts. */
     DiskStatsTracker(Journal journal, Directory directory) {
         this.journal = journal;
         this.journalBytes = journal.bytes();

@@ -60,8 +60,8 @@ final class GroupHost {
 
     /**
      * The groups that were not opened at startup for lack of file descriptors. They stay closed
-     * until a restart. The journal is read only at startup, so a group that opened later would
-     * forget its votes.
+     * until a restart. A group's votes are read from the journal only at startup, so a group that
+     * opened later would not know how it had voted.
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
@@ -274,8 +274,9 @@ final class GroupHost {
     }
 
     /**
-     * Closes all stores; call it after the loop has ended. If one fails, the others close without a
-     * flush. Returns false if a store's background task outlasts the timeout.
+     * Closes all stores; call it after the event loop has ended. If closing one store fails, the
+     * rest are closed without a flush. Returns false if a store's background task is still running
+     * at the timeout.
      */
     boolean close(Duration timeout, Flush flush) throws IOException {
         closing.addAll(replicas.all());

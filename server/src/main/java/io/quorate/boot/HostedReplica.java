@@ -42,7 +42,7 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
     /** How far the replica has caught up since this node started. Call only on the loop. */
     abstract Progress progress();
 
-    /** Whether the replica's keyspace can be read or written through this node. On the loop. */
+    /** Whether this node can serve reads or writes of the keyspace. Call only on the event loop. */
     abstract boolean canServe();
 
     /** Whether a disk quota has stopped the store's writes until this node restarts. */

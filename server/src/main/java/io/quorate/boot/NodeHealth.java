@@ -80,8 +80,8 @@ final class NodeHealth {
     }
 
     /**
-     * Marks group 1 as caught up after startup. Called once a linearizable read in group 1 has
-     * succeeded, which proves that this node's list of keyspaces is current.
+     * Marks the metadata group (group 1) as caught up after startup. Called once a linearizable
+     * read in that group has succeeded, which proves that this node's list of keyspaces is current.
      */
     void confirmFirstGroup() {
         if (!gate.isOpen()) updateGate(new TreeMap<>(Map.of(GroupId.FIRST, Progress.CAUGHT_UP)));

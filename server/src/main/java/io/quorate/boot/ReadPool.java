@@ -18,8 +18,9 @@ final class ReadPool {
     private ReadPool() {}
 
     /**
-     * Starts the threads. {@code isStopping} tells whether the loop, which gets the responses, has
-     * ended or is about to. {@code fatal} gets whatever a task throws, and must stop the node.
+     * Starts the threads. Their tasks send responses to the event loop, and {@code isStopping}
+     * tells whether that loop has ended or is about to. {@code fatal} gets whatever a task throws,
+     * and must stop the node.
      */
     static ExecutorService start(BooleanSupplier isStopping, Consumer<Throwable> fatal) {
         return Executors.newFixedThreadPool(

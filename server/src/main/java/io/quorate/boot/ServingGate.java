@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Refuses clients while the other members reject this node for having lost its disk. Also persists
- * and logs whether they have accepted its data directory. Runs on the event loop.
+ * Refuses clients while the other members reject this node because it lost its disk. Also persists
+ * and logs whether those members have accepted this node's data directory. Runs on the event loop.
  */
 final class ServingGate {
 
@@ -142,7 +142,7 @@ final class ServingGate {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // A joining node skips the lost-disk warning: the running members have their data.
+                // Do not warn a joining node about lost disks: it joins members that have data.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

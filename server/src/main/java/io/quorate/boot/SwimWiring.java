@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Connects the SWIM failure detector to peer links, replicas and the log. Owned by the loop. */
+/** Connects the SWIM failure detector to peer links, replicas and logging. Event loop only. */
 final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
 
     private static final Logger LOG = LoggerFactory.getLogger(SwimWiring.class);

@@ -32,7 +32,7 @@ public final class AccessErrors {
         return ApiError.PERMISSION_DENIED.exception(NOT_MEMBER);
     }
 
-    /** Whether the status says that this node is no member, rather than denying the call's user. */
+    /** Whether a denial is because this node is not a member, rather than because of the user. */
     public static boolean isNotMember(Status status) {
         return status.getCode() == Code.PERMISSION_DENIED
                 && NOT_MEMBER.equals(status.getDescription());

@@ -141,7 +141,7 @@ public enum ApiError {
         return GrpcErrors.status(code, message, detail());
     }
 
-    /** Builds this error's gRPC exception with this message, and an edited detail. */
+    /** Builds this error's gRPC exception. {@code change} edits the error detail that it holds. */
     public StatusRuntimeException exception(
             String message, UnaryOperator<ErrorDetail.Builder> change) {
         return GrpcErrors.status(code, message, change.apply(detail()));

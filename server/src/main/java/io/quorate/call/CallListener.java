@@ -59,7 +59,7 @@ public interface CallListener {
         USER_WATCHES,
         USER_MEMORY;
 
-        /** The refusal that a gRPC status code implies, if it implies exactly one. */
+        /** The refusal reason for a gRPC status code; empty if the code alone does not tell it. */
         public static Optional<Refusal> ofCode(String code) {
             return switch (code) {
                 case "UNAUTHENTICATED" -> Optional.of(UNAUTHENTICATED);
@@ -69,6 +69,6 @@ public interface CallListener {
         }
     }
 
-    /** Reports why a call was refused, when the status given to {@link #handled} hides that. */
+    /** Reports why a call was refused, if the status given to {@link #handled} does not tell. */
     default void refused(Refusal reason) {}
 }

@@ -301,8 +301,8 @@ public final class GrpcErrors {
     }
 
     /**
-     * Builds an error from an explicit code and detail. Only for errors that differ from their row
-     * in the {@link ApiError} table, which builds all other errors.
+     * Builds an error from an explicit code and detail. Errors normally come from the {@link
+     * ApiError} table. Use this method only if an error must differ from its entry in that table.
      */
     public static StatusRuntimeException status(
             Code code, String message, ErrorDetail.Builder detail) {

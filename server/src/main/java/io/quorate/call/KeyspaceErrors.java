@@ -51,7 +51,7 @@ public final class KeyspaceErrors {
         return number == 1 ? "1 " + noun : number + " " + noun + "s";
     }
 
-    /** The error that redirects a request from group 1 to the group that holds its keyspace. */
+    /** The error that redirects a request from the metadata group to its keyspace's own group. */
     public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder());
     }

@@ -198,8 +198,8 @@ public final class ResponseHeaders {
     }
 
     /**
-     * A response header with the epoch (restore generation) but no term or revision, as for a
-     * quorum keyspace, which has neither.
+     * A response header without a term or revision, as needed for a quorum keyspace, which has
+     * neither. It does carry the epoch, which rises at each restore or disaster failover.
      */
     public ResponseHeader.Builder ofEpoch(long epoch) {
         return ResponseHeader.newBuilder()

@@ -153,8 +153,8 @@ public final class SessionTokenState {
 
     /**
      * If the session token is full, drops its entries for deleted groups. The entry with the
-     * highest group number always stays. If a member has not heard of that group, the member can
-     * tell that its own keyspace list is stale.
+     * highest group number always stays. That entry lets a member that has not heard of the group
+     * detect that its own keyspace list is stale.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -325,8 +325,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * A copy of the session token's revisions, in which this group has the revisions {@code read}
-     * and {@code write}. Changes nothing if {@code now} is from an earlier epoch than the token.
+     * Copies the session token's per-group revisions, and sets this group's to {@code read} and
+     * {@code write}. Returns them unchanged if {@code now} is from an earlier epoch than the token.
      */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();

@@ -46,7 +46,7 @@ public final class Alarm {
         sleepNanos = 0;
     }
 
-    /** The earliest requested deadline, which is never in the past. */
+    /** The earliest requested wake-up time. A time in the past is returned as now. */
     public long nanos() {
         return nowNanos + sleepNanos;
     }

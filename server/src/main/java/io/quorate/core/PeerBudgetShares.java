@@ -18,14 +18,14 @@ public final class PeerBudgetShares {
     }
 
     /**
-     * Creates one budget of size {@code max} per peer; all groups share these budgets. Returns the
-     * first group's shares. Further groups get theirs from {@code newShares}.
+     * Creates one budget of size {@code max} per peer, which all groups share. The returned object
+     * is one group's share of those budgets. Call {@code newShares} on it for each further group.
      */
     public static PeerBudgetShares of(long max) {
         return new PeerBudgetShares(max, new TreeMap<>());
     }
 
-    /** Creates empty shares of the same per-peer budgets, for one more group. Thread-safe. */
+    /** Creates an instance for another group, drawing on the same per-peer budgets. Thread-safe. */
     public PeerBudgetShares newShares() {
         return new PeerBudgetShares(max, ofNode);
     }

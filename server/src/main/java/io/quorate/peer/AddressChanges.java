@@ -57,9 +57,10 @@ final class AddressChanges {
     }
 
     /**
-     * On the leader, periodically proposes members' new addresses that are not in the log yet.
+     * Periodically proposes the members' new addresses that are not in the log yet. Only the leader
+     * proposes.
      *
-     * @param isThere whether a member was found at an address that all members can dial
+     * @param isThere tests that a member was found at an address, and that all members can dial it
      */
     void record(long nowNanos, Members members, BiPredicate<NodeId, String> isThere) {
         if (moves.isEmpty() || nowNanos - recordedNanos < RECORD_NANOS) return;

@@ -170,8 +170,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Whether a group other than group 1 may need this peer. A group whose members are still
-     * unknown may need any peer.
+     * Whether this peer may be a member of any group besides group 1, the metadata group. Also true
+     * while some such group's members are still unknown.
      */
     private boolean isInOtherGroup(NodeId node) {
         return otherGroups.values().stream()
@@ -230,7 +230,10 @@ public final class GrpcPeers implements Outbox {
         linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
     }
 
-    /** Handles a peer that restarted at a new address. The peer's log still lists {@code from}. */
+    /**
+     * Handles a peer that restarted at address {@code to}. The membership in that peer's log still
+     * has its old address, {@code from}.
+     */
     void moved(NodeId peer, String from, String to) {
         Optional<PeerLink> link = linkTo(peer, to);
         if (link.isEmpty()) return;
@@ -279,13 +282,13 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Handles a member's report that this node was removed. The report lists the members, and this
-     * node's log may lack some of them. This node connects to the listed members, because its
-     * replicas of quorum keyspaces may still need to reach them.
+     * Handles a member's report that this node was removed. The report lists the current members,
+     * some of which this node may not know from its own log. This node connects to them, because
+     * its replicas of quorum keyspaces may still need to reach them.
      */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
-        // Ignore the report if this node's log says that the sender was removed. That happens after
-        // a recovery with --sole-survivor.
+        // The sender claims that this node was removed. Ignore that if this node's log says that
+        // the sender was removed, as happens after a recovery with --sole-survivor.
         if (members.isRemoved(by)) return;
         isReportedRemoved = true;
         addresses.forEach(
@@ -313,8 +316,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Whether the given member answers at this address, and all members can dial it. They can dial
-     * an IPv6 address only if the cluster supports IPv6.
+     * Whether the given member answers at this address, and all members can connect to the address.
+     * For an IPv6 address, that requires the cluster to support IPv6.
      */
     private boolean isAt(NodeId member, String address) {
         Address there = Address.parse(address);

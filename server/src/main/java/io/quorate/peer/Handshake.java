@@ -139,9 +139,9 @@ record Handshake(
     }
 
     /**
-     * Returns a "lost its disk" refusal for a peer that has a member's name and address, but
-     * another cluster id. This happens in a cluster that was restored from a backup: its id depends
-     * on the backup, so a member that restarts on an empty disk computes a different id.
+     * The "lost its disk" refusal for a peer that has a member's name and address, but another
+     * cluster id. This happens in a restored cluster, whose id is derived from the backup. A member
+     * that restarts on an empty disk lacks the backup, and so computes a different cluster id.
      */
     private Optional<String> lostDiskOfNonMember(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))

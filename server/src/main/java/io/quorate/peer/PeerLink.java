@@ -160,7 +160,7 @@ final class PeerLink {
         return dialled;
     }
 
-    /** Adds the peer's address from the log. An established connection is kept. */
+    /** Adds the peer's address from the replicated log. An established connection is kept. */
     void useLoggedAddress(Address address) {
         if (addresses.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
     }
@@ -173,8 +173,8 @@ final class PeerLink {
 
     /**
      * Switches to the peer's new address. The peer announces that address in every handshake, but
-     * only the first announcement closes the current connection. If each one did, two peers that
-     * are reachable only at their old addresses would close each other's connections forever.
+     * only the first announcement closes the connection to the old address. Otherwise two peers
+     * whose new addresses are unreachable would close each other's working connections forever.
      */
     void moveTo(Address address) {
         addresses.movedTo(address);

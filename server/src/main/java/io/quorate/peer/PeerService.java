@@ -155,7 +155,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             responses.onNext(welcome.build());
         }
 
-        /** Ends the stream because the same peer has opened a newer one. The peer is not gone. */
+        /** Ends this stream, without treating the peer as gone: the peer has opened a newer one. */
         private void replace() {
             isClosed = true;
             Responses.fail(

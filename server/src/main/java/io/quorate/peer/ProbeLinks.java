@@ -36,7 +36,7 @@ public final class ProbeLinks {
         /** Revokes a node's datagram key, because its link has ended. */
         void revokeKey(NodeId sender);
 
-        /** Sets the key for datagrams to a node; an empty key means none. */
+        /** Sets the encryption key for datagrams to a node. Empty bytes mean no key. */
         void useKey(NodeId receiver, Bytes key);
 
         /** The detector's view of whether a node is alive. */

@@ -4,8 +4,8 @@ import io.quorate.core.NodeId;
 import io.quorate.peer.v1.Hello;
 
 /**
- * How many groups and rings a node can hold, including group 1. Each has a store. {@code limitedBy}
- * is the resource that runs out first.
+ * How many stores a node can hold. Each consensus group, including group 1, and each quorum
+ * keyspace needs one store. {@code limitedBy} is the resource that runs out first.
  */
 public record StoreCapacity(int stores, Hello.Resource limitedBy) {
 

@@ -96,8 +96,8 @@ final class Applier {
     }
 
     /**
-     * Schedules the next turn for entries that are still queued because they are delayed, the turn
-     * ran out of time, or the store is stalled.
+     * Sets the alarm for applying the entries that are still queued. They are queued because they
+     * are delayed, the last event loop iteration ran out of time, or the store is stalled.
      */
     void arm(Alarm alarm) {
         if (!delay.arm(alarm)) alarm.after(hasTime() ? STALL_NANOS : 0);

@@ -22,8 +22,9 @@ final class ApplyDelay {
     static final int BYTES_MAX = 32 << 10;
 
     /**
-     * Each entry counts as at least this many bytes toward the byte limit that ends the delay. This
-     * keeps the number of delayed entries far below the threshold of the apply-lag alert.
+     * Applying is delayed only until the waiting entries reach a byte limit. Each entry counts as
+     * at least this many bytes, so that their number stays far below the apply-lag alert's
+     * threshold.
      */
     private static final int ENTRY_BYTES_MIN = 256;
 

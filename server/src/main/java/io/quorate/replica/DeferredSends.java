@@ -32,7 +32,7 @@ final class DeferredSends {
                 && next.message().replaces(last.message());
     }
 
-    /** Sends the messages that waited for journal writes up to this ticket. */
+    /** Sends the messages that waited for the journal writes up to this sequence number. */
     void durable(long ticket, Consumer<Effect.SendOnceDurable> send) {
         durable = Math.max(durable, ticket);
         while (!waiting.isEmpty() && waiting.peek().ticket() <= durable) {

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * Decides which commands a leader with a full disk still accepts: those that free space, and their
- * prerequisites. These commands use the node's reserved disk space. A delete first takes space, to
- * copy the old values into the MVCC history. So when the reserve runs low, deletes are refused, and
- * the rest is left for a compaction. An instance lasts one event loop iteration.
+ * prerequisites. These commands use the node's reserved disk space. A delete needs space at first,
+ * because it copies the old values into the MVCC history. So when the reserve runs low, deletes are
+ * refused, to leave space for a compaction. An instance lasts one event loop iteration.
  */
 final class FullDiskPolicy {
 
@@ -35,7 +35,7 @@ final class FullDiskPolicy {
     private enum Need {
         /** The command needs no free space: it frees space, or must precede a command that does. */
         NOTHING,
-        /** The command writes one row, to keep a client or lease alive or to change permissions. */
+        /** The command needs space for one row: a client or lease renewal, or an account change. */
         ROW,
         /** The command deletes keys, and needs space to record those deletes in the history. */
         HISTORY,
@@ -51,8 +51,8 @@ final class FullDiskPolicy {
     }
 
     /**
-     * Why a full disk refuses a command; empty if it does not. {@code inFlight} counts the proposed
-     * but unapplied writes, except keep-alives.
+     * Why a command is refused while the disk is full; empty if it is accepted. {@code inFlight}
+     * counts the proposed but unapplied writes, except keep-alives.
      */
     Optional<Failure> whyNot(Bytes command, int inFlight) {
         Command decoded = CommandCodec.decode(command);

@@ -14,10 +14,10 @@ import java.util.ArrayDeque;
  * Log compaction: decides when to flush the state machine, and how much of the journal (write-ahead
  * log) to trim. An entry is trimmed once it is durably applied here and no member needs it.
  *
- * <p>For lagging members, only a tail of limited size is kept. For a member that gets a snapshot,
- * more is kept, up to the snapshot's size, beyond which a new snapshot is cheaper. A full disk
- * keeps nothing extra for a snapshot. These sizes count the writes of all groups, so they bound the
- * node's whole journal and its replay at a restart.
+ * <p>Only a limited number of bytes is kept for lagging members. For a member that is receiving a
+ * snapshot, the limit rises to the snapshot's size, unless the disk is full. Beyond that size,
+ * sending a new snapshot is cheaper than sending the entries. Both limits count the writes of all
+ * groups, so they bound the node's whole journal and its replay at a restart.
  */
 final class JournalTrimmer {
 
@@ -149,15 +149,15 @@ final class JournalTrimmer {
     private static final class Tail {
 
         /**
-         * The number of trim points (marks) in the log tail that the journal keeps for lagging
-         * members. The journal is trimmed only at a mark, so more marks make trimming more precise.
+         * The journal keeps a tail of the log for lagging members, and trims it only at marks. This
+         * is the number of marks in that tail. More marks make trimming more precise.
          */
         private static final int MARKS_PER_TAIL = 16;
 
         /**
-         * A member that receives a snapshot also needs the log entries after it. So for such a
-         * member, the journal multiplies its usual retention for a lagging member by this factor.
-         * It retains at least as many bytes as the snapshot has.
+         * The journal keeps this many times more log for a member that is receiving a snapshot than
+         * for one that merely lags, because that member also needs the entries after the snapshot.
+         * It keeps at least as many bytes as the snapshot has.
          */
         private static final int TAILS_RETAINED = 8;
 
@@ -171,7 +171,7 @@ final class JournalTrimmer {
         /** Entries up to this index are too old to keep for lagging members; 0 if unknown. */
         private long droppedIndex;
 
-        /** Entries up to this index are too old to keep, even for a snapshot's receiver. */
+        /** Entries up to this index are too old to keep, even for a member receiving a snapshot. */
         private long expiredIndex;
 
         Tail(long tailBytes) {

@@ -63,7 +63,7 @@ final class LogTimeProposer {
         return time.at(nowNanos);
     }
 
-    /** Encodes a command that carries the replicated clock's current value, which must be known. */
+    /** Encodes a command with the replicated clock's current time. Throws if that is unknown. */
     Bytes timestamp(long nowNanos) {
         long now = time.at(nowNanos).orElseThrow();
         return CommandCodec.encode(

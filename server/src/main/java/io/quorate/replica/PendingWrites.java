@@ -82,7 +82,7 @@ final class PendingWrites {
         if (dueNanos != Long.MAX_VALUE) alarm.at(dueNanos);
     }
 
-    /** Fails all writes that are in the log. Returns how many there were. */
+    /** Fails the waiting writes that already have a log index. Returns how many there were. */
     int abandon(Failure failure) {
         return end(waiting -> true, failure);
     }

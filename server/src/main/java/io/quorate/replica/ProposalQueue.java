@@ -31,16 +31,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Queues writes and proposes them as a batch. The replica proposes all writes of a turn together at
- * its end, and responds to each caller when the entry is applied.
+ * Queues writes and proposes them as one batch at the end of each event loop iteration. Responds to
+ * each caller when its log entry is applied.
  */
 final class ProposalQueue implements Timed {
 
     /**
      * The most time-dependent writes, such as TTL puts, per timestamp entry in a batch. Each TTL
-     * put in a transaction counts as one write. Keys expire only when a timestamp entry is applied,
-     * and each such entry can expire twice this many keys. So keys can expire faster than they are
-     * added, however large a batch gets.
+     * put in a transaction counts as one write. Keys expire only when a timestamp entry is applied.
+     * One entry can expire twice this many keys, as a key and its lease each count toward {@code
+     * EXPIRED_KEYS_MAX}. So keys can expire faster than they are added, in a batch of any size.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
@@ -65,8 +65,8 @@ final class ProposalQueue implements Timed {
     private int internal;
 
     /**
-     * The number of lease renewals in flight while the disk is full. A full disk limits how many
-     * deletes may be in flight, and renewals do not count toward that limit.
+     * The number of lease renewals in flight while the disk is full. They are counted separately,
+     * so that they do not use up the limit on deletes in flight that applies on a full disk.
      */
     private int renewals;
 
@@ -85,7 +85,7 @@ final class ProposalQueue implements Timed {
         this.observer = observer;
     }
 
-    /** The number of client writes that await a result, except those queued in this turn. */
+    /** The client writes that await a result, except those queued in this event loop iteration. */
     int size() {
         return pending.size() + lockWaits.size() - internal;
     }
@@ -135,7 +135,7 @@ final class ProposalQueue implements Timed {
         pending.leadershipEnded(nowNanos);
     }
 
-    /** Fails the writes of an earlier leadership that have timed out. */
+    /** Fails the timed-out writes that this node proposed before it stepped down as leader. */
     @Override
     public void tick(long nowNanos) {
         var unknown = new Failure.OutcomeUnknown("the leader stepped down");
@@ -240,7 +240,7 @@ final class ProposalQueue implements Timed {
         return logTime.at(nowNanos).isEmpty() ? notReady() : whyNoLease(write.command());
     }
 
-    /** The failure that makes a client try again later, or at another leader. */
+    /** A NotLeader failure: retry later if this node leads, or else at the leader. */
     private Optional<Failure> notReady() {
         return Optional.of(
                 new Failure.NotLeader(engineView.leads() ? Optional.empty() : engineView.leader()));

@@ -125,8 +125,8 @@ public final class Replica implements GroupReplica {
                 new ProposalQueue(engineView, state, quotas.leases(), logTime, ports.observer());
         this.historyPurger = new HistoryPurger(state, ports.states()::read, limits.history());
         this.reads = new ReadQueue(readServer, ports.observer());
-        // Group 1 always applies committed entries at once, because it holds the list of keyspaces,
-        // and the other groups wait for that list.
+        // The metadata group always applies committed entries at once, because it holds the list of
+        // keyspaces, and the other groups wait for that list.
         this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
         this.applier = new Applier(state, limits, applyDelay, reads::awaitsUnlock);
         this.snapshots =
@@ -290,8 +290,9 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Runs one turn: handles all inputs in order, and gives the engine the turn's proposals and
-     * reads together. Then carries out its effects, applies committed entries and responds.
+     * Runs one event loop iteration. Handles all inputs in order, and passes their proposals and
+     * reads to the engine in a batch. Then carries out the engine's effects, applies committed
+     * entries and responds.
      */
     @Override
     public void turn(long now, Queue<ReplicaInput> inputs) {

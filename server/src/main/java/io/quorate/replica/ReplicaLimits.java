@@ -10,8 +10,8 @@ import io.quorate.replica.snapshot.SnapshotLimits;
  *
  * @param requestsMax the limit on client requests that wait or are in flight. Beyond it, clients
  *     are told to come back later, which is better for them than a long queue
- * @param applyEntriesMax the limit on the entries of one store batch, which bounds the time of a
- *     turn
+ * @param applyEntriesMax the limit on the entries of one store batch, which bounds the time of an
+ *     event loop iteration
  * @param applyBytesMax the limit on the payload bytes of one store batch; a single entry may exceed
  *     it
  * @param parkedEntriesMax how many committed entries may wait for a stalled store before the
@@ -21,7 +21,7 @@ import io.quorate.replica.snapshot.SnapshotLimits;
  * @param journalTailBytes how much of the journal is kept for lagging members. A member that lags
  *     further gets a snapshot. Nothing is kept if no member lags
  * @param snapshots limits on sending and receiving snapshots
- * @param digests how often states are compared and scrubbed
+ * @param digests how often the replicas compare state hashes and check their data for corruption
  * @param history how much history is retained
  */
 public record ReplicaLimits(

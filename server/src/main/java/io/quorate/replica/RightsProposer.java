@@ -33,7 +33,10 @@ final class RightsProposer {
         newest = ofFirstGroup;
     }
 
-    /** On the leader, queues a copy of group 1's users and roles if this group's is outdated. */
+    /**
+     * If this node leads and its group's users and roles are outdated, queues a command that copies
+     * them from the metadata group (group 1).
+     */
     void proposeIfDue(ProposalQueue writes) {
         long version = newest.version();
         long round = engineView.round();

@@ -32,7 +32,7 @@ import java.util.TreeSet;
  */
 final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceivers {
 
-    /** What the coordinator, the sender and the receiver need from their replica. */
+    /** What the snapshot coordinator, sender and receiver need from their replica. */
     interface Owner extends SnapshotSender.Owner, SnapshotReceiver.Owner {
 
         /**
@@ -66,7 +66,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /** Members that wait for a snapshot: too many transfers are running, or replicas diverged. */
+    /** Members whose snapshot is held back because too many transfers run or replicas diverged. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
     /** The members denied a snapshot because replicas diverged. Used to log each denial once. */
@@ -75,7 +75,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private long nowNanos;
     private long tickedNanos;
 
-    /** The engine supplies the replication progress of the other members. */
+    /** Creates a coordinator, which asks {@code engine} how far other members have caught up. */
     SnapshotCoordinator(
             SnapshotPort port,
             SnapshotLimits limits,

@@ -41,8 +41,8 @@ final class VersionUpgrader {
     }
 
     /**
-     * The command that raises the cluster version, if this node leads group 1 and all members
-     * support a higher version. Empty while such a command is in flight.
+     * The command that raises the cluster version, if this node leads the metadata group and all
+     * members support a higher version. Empty while such a command is in flight.
      */
     Optional<Bytes> due() {
         if (!isDue()) return Optional.empty();

@@ -19,17 +19,17 @@ import java.util.function.LongSupplier;
  */
 public final class FairReadScheduler {
 
-    /** The time budget for client reads per event loop pass. It grows when passes are slow. */
+    /** The base time budget for client reads per event loop pass. Slow passes raise the budget. */
     private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The most time that one pass of the event loop may spend reading from clients. */
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * Limits the time that one event loop pass spends reading from clients, while clients are
-     * queued. The limit is the previous pass's duration divided by this number. With a fixed limit,
-     * a loop that is slow for other reasons would read each client so rarely that the client would
-     * look dead.
+     * Limits how long one event loop pass reads from clients, while other clients wait to be read.
+     * The limit is the previous pass's duration divided by this number, so it grows when the loop
+     * is slow. With a fixed limit, a slow loop would read each client so rarely that the client
+     * would look dead.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
@@ -81,7 +81,7 @@ public final class FairReadScheduler {
     /** Controls when one connection is read. */
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
-        /** Allocates buffers. A read fills one buffer, or several after waiting for its turn. */
+        /** Allocates buffers. A read fills one, or several if the connection had to wait. */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 
         private ChannelConfig connection;
@@ -111,9 +111,9 @@ public final class FairReadScheduler {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            // If the time limit ended this read, turn auto-read back on for a moment. With
-            // auto-read off, the HTTP/2 handler would request another read, which cannot be
-            // canceled.
+            // If the time limit ended this read, turn auto-read back on before the HTTP/2 handler
+            // gets this event. With auto-read off, that handler would request another read itself,
+            // which cannot be canceled.
             if (isCut) connection.setAutoRead(true);
             isCut = false;
             ctx.fireChannelReadComplete();

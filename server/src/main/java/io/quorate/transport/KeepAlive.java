@@ -28,9 +28,9 @@ public record KeepAlive(Duration idleTime, Duration timeout, Duration pingInterv
             new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);
 
     /**
-     * A connection to the peer port is closed after this long without a stream. It uses up one of
-     * the limited connections that members need. A real member opens its stream at once and keeps
-     * it open.
+     * A connection to the peer port is closed after this long without a stream. The port allows
+     * only a limited number of connections, and members need them. A real member opens its stream
+     * at once and keeps it open.
      */
     public static final long PEER_IDLE_SECONDS_MAX = 10;
 

@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 public record History(List<Operation> operations) {
 
     /**
-     * Copies the list.
+     * Copies the list of operations.
      *
-     * @throws IllegalArgumentException if it is out of order, or if a client began an operation
-     *     while it still waited for a response
+     * @throws IllegalArgumentException if they are not in the order in which they began, or if a
+     *     client began an operation while it still waited for a response
      */
     public History {
         operations = List.copyOf(operations);

@@ -78,7 +78,7 @@ public final class HistoryText {
     }
 
     /**
-     * Reads a history. Read a file that may be cut inside a line through {@link WholeLines}.
+     * Reads a history. If the file's last line may be truncated, wrap it in {@link WholeLines}.
      *
      * @throws IllegalArgumentException if the text is not a history; the message names the line
      * @throws UncheckedIOException if the source fails

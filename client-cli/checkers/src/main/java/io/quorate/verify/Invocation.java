@@ -65,7 +65,7 @@ public sealed interface Invocation {
         return Optional.empty();
     }
 
-    /** The key of the operation; empty if it may have several. */
+    /** The operation's single key; empty for a kind of operation that can have several keys. */
     default Optional<String> onlyKey() {
         return switch (this) {
             case Get get -> Optional.of(get.key());

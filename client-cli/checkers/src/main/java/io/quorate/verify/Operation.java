@@ -32,7 +32,7 @@ public record Operation(
     /** The position and timestamp of an event that has not happened. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Checks that the operation began before it ended, and that an unknown one has no end. */
+    /** Checks that the operation began before it ended. One with an unknown outcome has no end. */
     public Operation {
         if (completed <= invoked) {
             throw new IllegalArgumentException("operation " + id + " ended before it began");
@@ -94,8 +94,8 @@ public record Operation(
     }
 
     /**
-     * Whether the operation may have changed something: it is a write, did not fail, and its
-     * condition, if any, was not refused.
+     * Whether the operation may have changed something: it is a write that did not fail, and its
+     * condition, if it has one, was not found to be false.
      */
     public boolean mayHaveWritten() {
         return switch (outcome) {
@@ -119,8 +119,8 @@ public record Operation(
     }
 
     /**
-     * This operation as it looked at an earlier point in the history. Its outcome is unknown if its
-     * response came after that event.
+     * This operation as it looked at an earlier point in the history, the event numbered {@code
+     * event}. Its outcome is unknown if its response came later.
      */
     public Operation asOf(long event) {
         return completed <= event ? this : ended(event, endedNanos, new Outcome.Unknown());

@@ -20,7 +20,7 @@ public sealed interface Response {
     /** A key was deleted. */
     record Deleted() implements Response {}
 
-    /** A list, oldest element first. A list without an append is empty. */
+    /** A list's elements, oldest first; empty if nothing was ever appended to the list. */
     record Elements(List<String> elements) implements Response {
 
         /** Copies the list. */

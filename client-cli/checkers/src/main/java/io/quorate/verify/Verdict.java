@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /** A checker's result. Only {@link Holds} is good: an undecided check is a failure too. */
 public sealed interface Verdict {
 
-    /** The property holds for the {@code checked} operations. A check of nothing holds, too. */
+    /** The property holds. {@code checked} is the number of operations checked, and may be 0. */
     record Holds(long checked) implements Verdict {}
 
     /** The property does not hold. */

@@ -23,7 +23,7 @@ final class CacheFeed {
     /** The longest pause before the cache retries a failed check that it is still up to date. */
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** The first backoff after a failed cache load. Later ones double, as a load reads all keys. */
+    /** The first backoff after a failed cache load. It doubles, as loading all keys is costly. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);

@@ -150,7 +150,7 @@ final class CachedKeys {
         return read(() -> new GetResult(header, Optional.ofNullable(keys.get(key))));
     }
 
-    /** The query must be sorted by key, and have no revision filters. */
+    /** Reads a range from the cache. The query must sort by key, and have no revision filters. */
     Optional<RangeResult> range(RangeQuery query) {
         return read(() -> collect(query));
     }

@@ -58,7 +58,7 @@ record CallFactory(
         return new CallFactory(core, metrics, other, registered, pipeline);
     }
 
-    /** A factory whose writes replace the values that a causal context has seen. */
+    /** A factory whose writes replace the values covered by the given causal context. */
     CallFactory replacing(KeyContext seen) {
         return seen.equals(KeyContext.NONE) ? this : with(options.replacing(seen), registrations);
     }
@@ -219,7 +219,7 @@ record CallFactory(
         return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
     }
 
-    /** Prepares a request to one address, for the group set in the options or else group 1. */
+    /** Prepares a request to one address. It targets the group in the options, by default 1. */
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> askOne(
             String address, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         HostPort.parse(address);
@@ -325,8 +325,8 @@ record CallFactory(
 
     /**
      * Creates a call to the keyspace's group. Normally the event loop first looks up the group
-     * ({@link #lookedUp}). The lookup is skipped if the options name group 1. A client that uses
-     * exactly-once writes must also be registered in group 1 already.
+     * ({@link #lookedUp}). The lookup is skipped if the options name group 1, unless the client
+     * uses exactly-once writes and has yet to register in group 1.
      */
     LoopTask routed(
             RoutingMode mode,

@@ -125,9 +125,9 @@ public final class ClusterChanges {
     }
 
     /**
-     * Sets how many voters must store a write, in group 1 unless {@link KvClient#inGroup} named
-     * another. Only Paxos supports this. With a smaller write quorum, an election needs more
-     * voters, and fewer disk failures suffice to lose a write.
+     * Sets how many voters must store a write. This applies to the metadata group, unless {@link
+     * KvClient#inGroup} named another. Only Paxos supports this. With a smaller write quorum, an
+     * election needs more voters, and fewer disk failures suffice to lose a write.
      *
      * @param voters from 2 to a majority, or 0 for a majority of however many voters there are
      */
@@ -137,8 +137,8 @@ public final class ClusterChanges {
     }
 
     /**
-     * Makes another voter the leader of group 1, or of the group chosen with {@link
-     * KvClient#inGroup}.
+     * Makes another voter the leader of the group chosen with {@link KvClient#inGroup}. By default
+     * that is group 1, the metadata group.
      *
      * @param to the new leader's id; empty for the voter whose log is longest
      */

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A watch that survives a compaction of changes that it still needs, and a restore of the cluster
- * from a snapshot. It then shows the current state of all its keys, page by page, and continues
- * with the changes after that revision. It skips only the versions in between: a copy of the keys
- * built from its updates is correct after every change and every last page.
+ * A watch that survives two events: a compaction of changes that it still needs, and a restore of
+ * the cluster from a snapshot. After either, it delivers the current state of all its keys, page by
+ * page, and then the changes after that state. Only the versions in between are skipped. So a copy
+ * of the keys built from its updates is correct, except between the pages of one state.
  *
  * <p>It holds at most one page and does not remember keys. To find out which keys are gone, the
- * caller compares the pages with its own copy. For one thread; {@link #close} may be called from
- * any.
+ * caller compares the pages with its own copy. Use it from one thread; any thread may call {@link
+ * #close}.
  */
 public final class CoalescingWatch implements AutoCloseable {
 

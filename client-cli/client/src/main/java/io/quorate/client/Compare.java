@@ -51,7 +51,7 @@ public record Compare(Keys keys, Test test) {
         return number(Keys.of(key), Field.VERSION, Relation.GREATER, 0);
     }
 
-    /** The key was last changed at this revision; 0: it does not exist. */
+    /** Holds if the key was last changed at this revision. With 0, holds if the key is absent. */
     public static Compare unchangedSince(Bytes key, long modRevision) {
         return number(Keys.of(key), Field.MOD_REVISION, Relation.EQUAL, modRevision);
     }

@@ -12,7 +12,7 @@ public sealed interface Consistency {
     /** The latest value: the read sees every write acknowledged before it began. */
     Consistency LINEARIZABLE = new Linearizable();
 
-    /** What the answering member has applied. It answers at once, without asking other members. */
+    /** The answering member's local state, which may be stale. It does not ask other members. */
     Consistency EVENTUAL = new Eventual();
 
     /**
@@ -80,8 +80,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * The level {@link #session}: a read sees at least what a session has seen. In a response
-     * header, the token is the session's updated one, which covers that response too.
+     * The level {@link #session}: a read sees at least what a session has seen. When a response
+     * header reports this level, the token is updated to cover that response too.
      *
      * @param guarantees the guarantees that the read asked for
      */

@@ -23,8 +23,8 @@ public final class Elections {
     }
 
     /**
-     * A copy with another time to live, of at least 1 second: how long a leader that has crashed or
-     * is cut off keeps its leadership.
+     * A copy with another time to live (TTL), which must be at least 1 second. A leader that has
+     * crashed or is cut off keeps its leadership for this long.
      */
     public Elections withTtl(Duration longest) {
         return new Elections(client, longest);

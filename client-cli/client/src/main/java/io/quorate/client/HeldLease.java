@@ -50,8 +50,8 @@ public final class HeldLease implements AutoCloseable {
 
     /**
      * Revokes the lease, and removes the attached keys. Takes at most the client's timeout. Never
-     * throws a {@link KvException}, which would look as if the work under the lease had failed: a
-     * lease that cannot be revoked expires. {@link #release} says whether it worked.
+     * throws a {@link KvException}, which would look as if the work under the lease had failed. A
+     * lease that cannot be revoked expires. To learn whether revoking worked, use {@link #release}.
      */
     @Override
     public void close() {

@@ -31,7 +31,10 @@ public final class HeldLock implements AutoCloseable {
         return fence;
     }
 
-    /** A client with this fence: its writes take effect only while this client holds the lock. */
+    /**
+     * Returns a client whose writes carry this lock's fencing token. They take effect only while
+     * the lock is still held.
+     */
     public KvClient fenced() {
         return client.with(client.options().withFence(fence));
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Caches the last response's causal context for each key a session used recently. Thread-safe. */
+/** Caches the latest causal context of each key that a session has used recently. Thread-safe. */
 final class KeyContextCache {
 
     /** The most keys with a cached causal context. After eviction, a put creates a sibling. */
@@ -34,8 +34,9 @@ final class KeyContextCache {
     }
 
     /**
-     * The causal context to send with a delete. None if a range read may have shown newer values
-     * than the cached context covers; the delete then fetches a fresh context first.
+     * The causal context to send with a delete. Returns {@code NONE} if a range read has returned
+     * the key since its context was cached, maybe with newer values. The delete then fetches a
+     * fresh context first.
      */
     synchronized KeyContext toDelete(String keyspace, Bytes key) {
         return shownSince.contains(new Place(keyspace, key)) ? KeyContext.NONE : of(keyspace, key);

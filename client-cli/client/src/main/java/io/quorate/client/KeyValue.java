@@ -19,8 +19,8 @@ public record KeyValue(
         long ttlMillis) {
 
     /**
-     * Creates a key with {@code ttlMillis} 0: a key of a consensus keyspace, or a key of a quorum
-     * keyspace that does not expire.
+     * Creates a key-value pair with a {@code ttlMillis} of 0. That fits all keys of a consensus
+     * keyspace, and the non-expiring keys of a quorum keyspace.
      */
     public KeyValue(
             Bytes key,

@@ -182,7 +182,7 @@ public final class Keyspaces {
 
     /**
      * Prepares a request for the description of the client's own keyspace. The request goes to the
-     * keyspace's group if the client has cached which group that is, and otherwise to group 1.
+     * keyspace's group if the client has that group cached, and otherwise to the metadata group.
      */
     PreparedCall<KeyspaceResult> describeOwn() {
         return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));
@@ -195,7 +195,7 @@ public final class Keyspaces {
         return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request, Keyspaces::result);
     }
 
-    /** Changes the limits of a keyspace. An empty limit stays as it is. */
+    /** Changes the limits of a keyspace. A limit not set in {@code limits} stays as it is. */
     public KeyspaceResult alter(String name, KeyspaceLimits limits) {
         return alter(name, limits, RingAlteration.NONE);
     }

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * An in-process cache of the keys with one prefix. Each read shows one revision, and lags by at
- * most the staleness bound: it includes every write acknowledged before then. If the cache cannot
- * promise that, the read goes to the cluster. So does a read of a key outside the prefix, and every
- * read while the keys exceed the memory limit.
+ * An in-process cache of the keys with one prefix. Each read shows one revision, and includes every
+ * write that was acknowledged longer ago than the staleness bound. If the cache cannot promise
+ * that, the read goes to the cluster. A read also goes to the cluster if its key is outside the
+ * prefix, or while the keys exceed the memory limit.
  *
  * <p>Reads keep the guarantees of a session: either the cache's {@linkplain #session own session},
  * or {@linkplain #in another one}. Thread-safe.
@@ -44,7 +44,7 @@ public final class KvCache implements AutoCloseable {
      */
     public record Stats(long hits, long misses, long bytes, boolean isServing) {}
 
-    /** The state that a cache shares with its views. Each view reads for another session. */
+    /** The state that a cache shares with its views. Each view serves a different session. */
     private record Shared(
             KvClient client,
             Keys.Range prefix,
@@ -153,9 +153,9 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // After a restore, say, the response's cluster or epoch may differ from the session
-        // token's. If the caller supplied the session, repeat the read in that session, so that the
-        // server rejects the token. If the cache created the session, reset the session.
+        // The response's cluster or epoch may differ from the session token's, as after a restore.
+        // In that case, a session that the caller supplied repeats the read, so that the server
+        // rejects its token. The cache's own session is reset instead.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -186,7 +186,7 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /** Whether a read is empty because it saw a revision from before the keyspace was recreated. */
+    /** Whether a read found nothing because its revision predates the keyspace's re-creation. */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())

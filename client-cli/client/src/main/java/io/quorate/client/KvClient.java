@@ -120,7 +120,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return async(future -> calls.replacing(seen).put(key, value, future));
     }
 
-    /** Stores a value in a quorum keyspace, replacing the values that the context has seen. */
+    /** Stores a value in a quorum keyspace, replacing the values that {@code seen} covers. */
     public void put(
             Bytes key, Bytes value, KeyContext seen, Completion<? super PutResult> completion) {
         begin(completion, guarded -> calls.replacing(seen).put(key, value, guarded));
@@ -306,7 +306,10 @@ public final class KvClient implements Kv, AutoCloseable {
         return session(Token.NONE);
     }
 
-    /** Continues a token's session with all guarantees. It ends when this client is closed. */
+    /**
+     * Resumes the session that a token describes, with all session guarantees. The session ends
+     * when this client is closed.
+     */
     public Session session(Token token) {
         return new Session(this, token, EnumSet.allOf(Guarantee.class));
     }
@@ -528,7 +531,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return UserFuture.of(core, future);
     }
 
-    /** Wraps a future for the user. If the user cancels it, {@code unwanted} gets the result. */
+    /** Wraps a future for the user. A result that comes after a cancel goes to {@code unwanted}. */
     <T> CompletableFuture<T> userFuture(CompletableFuture<T> future, Consumer<T> unwanted) {
         return UserFuture.of(core, future, unwanted);
     }

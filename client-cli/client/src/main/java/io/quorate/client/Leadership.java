@@ -6,7 +6,7 @@ import io.quorate.v1.ProclaimRequest;
 
 import java.util.concurrent.CompletableFuture;
 
-/** An election that this client won. It holds the lock of the same name. Thread-safe. */
+/** An election that this client won, by taking the lock with the election's name. Thread-safe. */
 public final class Leadership implements AutoCloseable {
 
     private final KvClient client;
@@ -27,7 +27,7 @@ public final class Leadership implements AutoCloseable {
         return lock.fenced();
     }
 
-    /** Whether the leadership is still certain, by this process's own clock. */
+    /** Whether this process is certainly still the leader, judged by its own clock. */
     public boolean isLeading() {
         return lock.isHeld();
     }

@@ -10,12 +10,12 @@ public final class Limits {
     public static final int VALUE_BYTES_MAX = 1536 * 1024;
 
     /**
-     * The longest value that every quorum keyspace accepts, in bytes. A keyspace with up to four
-     * replicas accepts {@link #VALUE_BYTES_MAX}.
+     * The longest value that is safe in any quorum keyspace, in bytes. Quorum keyspaces with at
+     * most four replicas accept longer values, up to {@link #VALUE_BYTES_MAX}.
      */
     public static final int QUORUM_VALUE_BYTES_MAX = 1024 * 1024;
 
-    /** The most bytes of keys and values in a range that is read whole. Read more by pages. */
+    /** The most bytes of keys and values in a whole range read. Read larger ranges in pages. */
     public static final long GATHERED_BYTES_MAX = 64L * 1024 * 1024;
 
     /** How many operations or compares one list of a transaction may hold. */

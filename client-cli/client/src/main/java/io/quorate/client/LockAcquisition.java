@@ -28,7 +28,7 @@ final class LockAcquisition {
     /** The longest wait of one lock request, so that a silent member causes no long delay. */
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The pause after a call that failed because of the cluster, not because of the lock. */
+    /** The pause before a lock request is retried after a transient failure of the cluster. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**

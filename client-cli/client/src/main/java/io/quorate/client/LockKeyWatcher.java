@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches the key that holds a lock. If somebody deletes or overwrites the key, the lock is lost,
- * and its holder learns it at once. The watch ends with the key. Runs on the client's event loop.
+ * Watches the key that holds a lock. If the key is deleted or overwritten, the lock is lost: the
+ * holder is told at once, and the watch ends. Runs on the client's event loop.
  */
 final class LockKeyWatcher implements WatchCall.Sink {
 

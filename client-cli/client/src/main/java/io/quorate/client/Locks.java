@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes locks. One client at a time holds a lock, in request order. A lock that is never released
- * ends with its lease. A caller that gets a {@link KvException} does not hold the lock.
+ * Takes distributed locks. A lock has one holder at a time, and is granted in request order. A lock
+ * that is never released ends with its lease. A caller that gets a {@link KvException} does not
+ * hold the lock.
  */
 public final class Locks {
 

@@ -7,8 +7,9 @@ import java.util.List;
  * A transaction with a part for each of several keyspaces, which may be in different groups. If all
  * compares of all parts hold, the cluster runs all operations. Otherwise it runs none.
  *
- * <p>The parts share the limits of one {@link Txn}, and may be in 16 groups. A part has no {@code
- * otherwise}, no nested transaction, no put with a lease or a time to live, and no quorum keyspace.
+ * <p>All parts together must fit the limits of one {@link Txn}, and may span at most 16 groups. A
+ * part cannot be in a quorum keyspace. It cannot have an {@code otherwise} branch, a nested
+ * transaction, or a put with a lease or a time to live.
  */
 public record MultiTxn(List<Part> parts) {
 

@@ -41,7 +41,7 @@ public final class MultiTxnResult implements CallResult {
         this.failed = Optional.of(new FailedCompare(part.keyspace(), index, compare));
     }
 
-    /** The header of the group that has coordinated the transaction. */
+    /** The response header from the consensus group that coordinated the transaction. */
     @Override
     public Header header() {
         return header;

@@ -86,8 +86,9 @@ public final class Observation implements AutoCloseable {
     }
 
     /**
-     * Rereads the election's leader if the leader's key has changed. While a read is in flight, the
-     * leader is unknown, so any change causes another read.
+     * Reads the election's leader again if the leader's key has changed. While such a read is in
+     * flight, it is not known which key is the leader's, so a change of any key causes another
+     * read.
      */
     private void changed(WatchUpdate update) {
         if (isReading) isStale |= !update.isMark();

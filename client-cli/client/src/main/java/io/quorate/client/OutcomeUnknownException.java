@@ -4,7 +4,7 @@ import io.quorate.client.core.Failure;
 
 import java.util.Optional;
 
-/** The operation may have taken effect, or may still take effect. Read before you send it again. */
+/** The operation may have taken effect, or may still do so. Check with a read before you retry. */
 public final class OutcomeUnknownException extends KvException {
 
     private static final long serialVersionUID = 1L;

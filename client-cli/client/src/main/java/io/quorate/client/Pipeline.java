@@ -38,7 +38,7 @@ public final class Pipeline implements AutoCloseable {
     /** How many bytes of keys and values may be unanswered. */
     public static final int UNANSWERED_BYTES_MAX = 16 << 20;
 
-    /** How many bytes one operation counts for, in addition to its keys and values. */
+    /** The fixed overhead that each operation counts toward the limit on unanswered bytes. */
     private static final int OPERATION_BYTES = 64;
 
     /**
@@ -48,8 +48,8 @@ public final class Pipeline implements AutoCloseable {
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
     /**
-     * The most failed operations to remember for {@link #close}, which throws the first failure
-     * that nobody has observed. Later ones mostly have the same cause.
+     * How many failed operations are remembered, so that {@link #close} can throw the first failure
+     * that the caller has not seen. Failures beyond this limit usually have the same cause.
      */
     private static final int FAILURES_MAX = 1_000;
 
@@ -80,12 +80,12 @@ public final class Pipeline implements AutoCloseable {
         return submit(sizeOf(key, value), end -> calls.put(key, value, end));
     }
 
-    /** Stores a value under a key that is removed after a time unless it is put again. */
+    /** Stores a value under a key. The key is removed after {@code ttl}, unless it is put again. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, Duration ttl) {
         return submit(sizeOf(key, value), end -> calls.put(key, value, KeyExpiry.of(ttl), end));
     }
 
-    /** Stores a value under a key that is removed when a lease ends. */
+    /** Stores a key and its value. The key is deleted when the given lease ends. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, long lease) {
         return submit(sizeOf(key, value), end -> calls.put(key, value, KeyExpiry.of(lease), end));
     }

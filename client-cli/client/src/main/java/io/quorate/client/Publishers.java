@@ -16,7 +16,7 @@ final class Publishers {
         return subscriber -> new Updates(client, query, subscriber).subscription.begin();
     }
 
-    /** Starts a range read for each subscriber, and fetches each page only on request. */
+    /** Starts a range read for each subscriber. Fetches a page only when the subscriber asks. */
     static Flow.Publisher<RangePage> pages(KvClient client, RangeQuery query) {
         return subscriber -> new Pages(client, query, subscriber).subscription.begin();
     }

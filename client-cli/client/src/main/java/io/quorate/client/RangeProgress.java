@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks how much of a range the caller has received, so that a new stream can resume at the same
- * revision. In key order, it resumes at the last delivered key. In any other order a range is
- * small, and the stream repeats all of it. Owned by the event loop.
+ * Tracks how much of a range read the caller has received, so that a new stream can resume at the
+ * same revision. A read in key order resumes at the last delivered key. A read in any other order
+ * is small, so the new stream sends it again from the start. Owned by the event loop.
  */
 final class RangeProgress {
 

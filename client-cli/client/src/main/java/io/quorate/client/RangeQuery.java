@@ -65,7 +65,7 @@ public record RangeQuery(
             return new Revisions(min, max, minCreate, maxCreate);
         }
 
-        /** A copy with other bounds on the revision of the key's creation; 0: no bound. */
+        /** A copy with new bounds on a key's create revision. A bound of 0 means none. */
         public Revisions withCreate(long min, long max) {
             return new Revisions(minMod, maxMod, min, max);
         }

@@ -126,9 +126,9 @@ public final class RequestOptions {
     }
 
     /**
-     * A copy of these options for a backup's read from {@code r} replicas of a quorum keyspace. The
-     * read records in the session's token exactly which writes those replicas have. {@link
-     * MemberSnapshots#holds} can then check whether a single replica has all these writes.
+     * A copy of these options for a read that a backup makes in a quorum keyspace. The read asks
+     * {@code r} replicas, and records in the session's token exactly which writes they have. {@link
+     * MemberSnapshots#holds} can then check whether one replica has all those writes.
      */
     public RequestOptions withBackupQuorum(int r) {
         var unconfirmed = QuorumWire.options(QuorumOptions.DEFAULT.withR(r).withBackgroundRepair());
@@ -140,7 +140,7 @@ public final class RequestOptions {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
-    /** A copy of these options. A delete without a causal context will fetch one first. */
+    /** A copy with which a delete that has no causal context first fetches the key's context. */
     RequestOptions askingForContext() {
         return with(context.getQuorum().toBuilder().setContextFirst(true).build());
     }
@@ -171,12 +171,12 @@ public final class RequestOptions {
                 timeout, consistency, keyspace, fence, OptionalInt.of(number), quorum, member);
     }
 
-    /** A copy in which calls to an address must be answered by the given member. */
+    /** A copy in which only the given member may answer calls that take a node's address. */
     RequestOptions withMember(String id) {
         return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, id);
     }
 
-    /** The id of the member that must answer a call to one address, or {@link MemberLinks#ANY}. */
+    /** The id of the member that must answer a member-specific call, or {@link MemberLinks#ANY}. */
     String member() {
         return member;
     }
@@ -188,7 +188,7 @@ public final class RequestOptions {
                 : group;
     }
 
-    /** The group that these options name, or else group 1. For calls that have no keyspace. */
+    /** For calls without a keyspace: the group in these options, or else the metadata group. */
     int groupOrFirst() {
         return group.orElse(Groups.FIRST);
     }

@@ -10,7 +10,7 @@ public enum Right {
     LOCK,
     /** Granting and using leases of the user's own. */
     LEASE,
-    /** Metrics, digests, and the descriptions of all keyspaces and groups. */
+    /** Reading metrics, state digests, and the descriptions of all keyspaces and groups. */
     OBSERVE,
     /** Changes of members, leaders and keyspaces, and compaction. Includes {@link #OBSERVE}. */
     OPERATE,

@@ -17,7 +17,7 @@ import io.quorate.v1.PipelineResult;
 
 import java.util.Optional;
 
-/** A put, delete, update or get in a quorum keyspace. Each attempt sends its remaining time. */
+/** A put, delete, update or get in a quorum keyspace. Attempts tell the server the time left. */
 final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
 
     private final GroupLeg leg;
@@ -49,8 +49,8 @@ final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
     }
 
     /**
-     * Whether the call may join a batch of other calls. At least three quarters of its timeout must
-     * be left, because the batch's response may take half the timeout.
+     * Whether the call has enough time left to join a batch. It needs at least three quarters of
+     * its timeout, because the batch's response may take half the timeout.
      */
     private boolean hasTimeForOthers() {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;

@@ -20,17 +20,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The operations of one user in order, with session guarantees across all keys and members (Terry
- * and others 1994). The nearest member that has applied what the session has seen answers its
- * reads, without asking the leader. Its writes go to the leader, as all writes do.
+ * One user's sequence of operations, with session guarantees across all keys and members (Terry and
+ * others 1994). A read is answered, without asking the leader, by the nearest member that has
+ * applied what the session has seen. Writes go to the leader as usual.
  *
  * <p>A small {@link #token} records what the session has seen; another process can continue from
- * it. Thread-safe: one call comes before another if its result had arrived when the other began.
- * The guarantees do not relate overlapping calls, nor do they cover writes whose outcome is
+ * it. Thread-safe. One call counts as earlier than another if its result arrived before the other
+ * began. The guarantees do not order overlapping calls, and do not cover writes whose outcome is
  * unknown.
  *
- * <p>In a quorum keyspace, a write replaces what the session last read or wrote of its key, if that
- * is among its last 1,024 keys. The token does not carry these contexts.
+ * <p>In a quorum keyspace, a write replaces the values of its key that the session last read or
+ * wrote. For this, the session remembers the causal contexts of its last 1,024 keys. The token does
+ * not carry these contexts.
  */
 public final class Session implements Kv {
 
@@ -77,7 +78,8 @@ public final class Session implements Kv {
     /**
      * Adds what another session has seen to this session.
      *
-     * @throws IllegalArgumentException if the token is from another cluster, or across a restore
+     * @throws IllegalArgumentException if the token is from another cluster, or if the cluster was
+     *     restored or failed over between the two sessions
      */
     public void merge(Token other) {
         floors.updateAndGet(mine -> mine.join(other.floors()));
@@ -92,8 +94,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * The same session in another keyspace, of any group. Both objects share one record of what the
-     * session has seen.
+     * The same session in another keyspace, which may be in any group. This object and the returned
+     * one share one record of what the session has seen.
      */
     public Session keyspace(String name) {
         return new Session(client.keyspace(name), guarantees, floors, contexts, groups);
@@ -202,9 +204,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges a response's floors into the session's floors. A floor is the minimum revision for
-     * later reads. A response from an earlier epoch is ignored. A response from another cluster or
-     * a later epoch replaces the session's floors, as in {@link Floors#afterRead}.
+     * Merges a response's minimum revisions for later reads into the session's own. A response from
+     * an earlier epoch is ignored. A response from another cluster or a later epoch replaces the
+     * session's minimum revisions, as in {@link Floors#afterRead}.
      */
     private static Floors following(Floors mine, Floors answered) {
         if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;

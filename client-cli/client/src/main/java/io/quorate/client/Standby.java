@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Shows the sites of a cluster, and moves the votes to a standby site. Thread-safe. */
+/** Shows a cluster's sites, and makes a standby site's members the voters. Thread-safe. */
 public final class Standby {
 
     /** A member's state, as seen by the member that answered. */

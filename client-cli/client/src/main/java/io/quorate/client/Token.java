@@ -126,8 +126,8 @@ public final class Token {
     /**
      * Combines two tokens: the result covers all that either session has seen.
      *
-     * @throws IllegalArgumentException if they belong to two clusters, or a restore lies between
-     *     them
+     * @throws IllegalArgumentException if the tokens are from different clusters, or if one is from
+     *     before a restore or failover and the other from after it
      */
     public Token merge(Token other) {
         return of(floors.join(other.floors));

@@ -99,8 +99,8 @@ public final class Transaction {
     }
 
     /**
-     * Whether the transaction's function, which has thrown, read a consistent state. Inconsistent
-     * reads may have caused the exception, so in that case the function is run again.
+     * Called after the transaction's function has thrown. Returns whether its reads were
+     * consistent. If they were not, they may have caused the exception, so the function is rerun.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());

@@ -47,7 +47,7 @@ public final class Transactions {
         this.client = client;
     }
 
-    /** Lists the open transactions as any one member knows them, even without a majority. */
+    /** Lists the open transactions that the answering member knows of. Needs no majority. */
     public OpenList list() {
         var method = TransactionsGrpc.getListMethod();
         var request = ListTransactionsRequest.getDefaultInstance();

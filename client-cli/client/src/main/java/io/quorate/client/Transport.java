@@ -11,7 +11,7 @@ import io.quorate.client.internal.net.WriteCoalescer;
 
 /** How the client's event loop waits for its sockets. */
 public enum Transport {
-    /** Linux's epoll where there is one, for throughput; elsewhere as {@link #NIO}. */
+    /** Uses Linux's epoll, for throughput. Falls back to {@link #NIO} if epoll is unavailable. */
     EPOLL,
     /** The JDK's own selector: starts faster. */
     NIO;

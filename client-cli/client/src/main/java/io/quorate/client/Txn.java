@@ -56,8 +56,8 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
      * Reads keys.
      *
      * @param limit how many keys at most; 0: no limit
-     * @param order the order of the keys; keys and values to sort count towards the transaction's 2
-     *     MiB
+     * @param order the order of the keys. Keys and values that must be sorted count towards the
+     *     transaction's limit of 2 MiB of results
      * @param revisions returns only keys whose revisions are within these bounds
      */
     public record Read(

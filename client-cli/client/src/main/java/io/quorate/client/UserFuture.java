@@ -200,7 +200,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.isCancelled() : source.isCancelled();
     }
 
-    /** Does nothing once the wrapped future is done: a waiter may already have its result. */
+    /** Does nothing if the wrapped future is done, as a waiter may already have that result. */
     @Override
     public boolean complete(T value) {
         return !source.isDone() && super.complete(value);

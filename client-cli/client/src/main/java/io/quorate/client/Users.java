@@ -113,7 +113,7 @@ public final class Users {
                 response -> new NewKey(AccountsCalls.result(response), response.getApiKey()));
     }
 
-    /** Deletes an API key, and ends the user's tokens and streams. */
+    /** Deletes an API key. Also invalidates the user's auth tokens and ends the user's streams. */
     public AccountsResult deleteKey(String name, String keyName) {
         return calls.change(UsersGrpc.getDeleteKeyMethod(), key(name, keyName));
     }

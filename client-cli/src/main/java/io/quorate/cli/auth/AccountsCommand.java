@@ -17,8 +17,8 @@ abstract class AccountsCommand extends Subcommand {
     }
 
     /**
-     * Prints the result; {@code more} adds JSON fields. Warns of keyspaces whose groups have not
-     * stored the change yet, because the old rights may still hold in them.
+     * Prints the result; {@code more} adds JSON fields. Warns about each keyspace whose consensus
+     * group has not stored the change yet, because the old permissions may still apply there.
      */
     final int report(AccountsResult result, String text, Consumer<Json> more) throws IOException {
         List<String> lagging = result.laggingKeyspaces();

@@ -234,7 +234,7 @@ final class Backup {
 
     /**
      * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
-     * an election. Skips that wait if it has already failed for an earlier group.
+     * an election, unless such a wait has already failed for an earlier group of this backup.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

@@ -110,7 +110,7 @@ final class GroupSnapshots implements AutoCloseable {
                 : 0;
     }
 
-    /** Releases the snapshots of all groups except the given ones and group 1. */
+    /** Releases the snapshots of all groups except the given ones and the metadata group. */
     void retain(Set<Integer> groups) {
         for (int group : List.copyOf(held.keySet())) {
             if (group != Groups.FIRST && !groups.contains(group)) held.remove(group).close();

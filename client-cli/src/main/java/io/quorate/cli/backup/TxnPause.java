@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class TxnPause implements AutoCloseable {
 
-    /** How long open cross-group transactions get to finish: more than their prepare timeout. */
+    /** How long to wait for open cross-group transactions. It exceeds their prepare timeout. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(4);
 
     /**

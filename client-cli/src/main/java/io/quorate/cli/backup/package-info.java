@@ -1,7 +1,7 @@
 /**
- * {@code kvctl snapshot}: saves a backup of all groups, and checks a backup file. Of other commands
- * it knows only {@code cli.status}. The server restores backups.
+ * {@code kvctl snapshot}: saves a backup of all groups, and checks a backup file. Restoring is done
+ * by the server. The only other command package that this one uses is {@code cli.status}.
  *
- * <p>Start reading at {@code Backup}. {@code wire.BackupFrame} has the format.
+ * <p>Start reading at {@code Backup}. {@code wire.BackupFrame} defines the file format.
  */
 package io.quorate.cli.backup;

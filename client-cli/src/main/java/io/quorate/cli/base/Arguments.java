@@ -61,7 +61,7 @@ public final class Arguments {
         return out.flip().toString();
     }
 
-    /** Encodes a string as UTF-8, and turns lone surrogates back into the original bytes. */
+    /** Encodes an argument as UTF-8. A lone surrogate becomes the raw byte that it stands for. */
     public static byte[] bytes(String string) {
         var bytes = new ByteArrayOutputStream(string.length());
         for (int i = 0; i < string.length(); ) {

@@ -47,7 +47,7 @@ public interface Clients {
     /** Releases the client after its command has finished. */
     void release(KvClient client);
 
-    /** Aborts the client's command, and so its calls. May be called from any thread. */
+    /** Aborts the command that uses this client, by ending its calls. Any thread may call this. */
     void abort(KvClient client);
 
     /** Opens a new client for each command, for a process that runs only one command. */

@@ -14,7 +14,10 @@ public final class ConcurrentCalls {
 
     private ConcurrentCalls() {}
 
-    /** Calls once for each distinct argument. The first failure ends all calls and is thrown. */
+    /**
+     * Runs {@code call} concurrently, once for each distinct argument. The first failure ends all
+     * calls and is thrown.
+     */
     public static <A, R> Map<A, R> call(Collection<A> arguments, Function<A, R> call) {
         return arguments.stream()
                 .distinct()

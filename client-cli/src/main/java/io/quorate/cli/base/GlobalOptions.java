@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 /** The options that every subcommand takes. Each has a {@code KVCTL_} environment variable. */
 public final class GlobalOptions {
 
-    /** The addresses of the playground's members. The first is also kvd's default. */
+    /** The member addresses of {@code kvctl playground}. The first is also kvd's default. */
     public static final String ENDPOINTS_DEFAULT = "127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103";
 
     private static final Pattern JSON_OPTION = Pattern.compile(" (-o ?=?|--output[ =])json ");
@@ -208,8 +208,8 @@ public final class GlobalOptions {
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
         // If the command line gives a user's certificate and no other login, ignore passwords and
-        // API keys from the environment or a kvctl context. Otherwise the server would authenticate
-        // by those, and not by the certificate.
+        // API keys from the environment or kvctl's contexts file. The server would use them instead
+        // of the certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)
@@ -309,7 +309,8 @@ public final class GlobalOptions {
     /**
      * The timeout, keyspace and consistency level of a command's requests.
      *
-     * @param used the options that the command uses; others may have a value from the environment
+     * @param used the options that the command uses. Other consistency options are ignored, because
+     *     the environment may have set them
      * @throws IllegalArgumentException if the options are invalid
      */
     RequestOptions requestOptions(Set<SharedOption> used) {

@@ -4,7 +4,7 @@ import io.quorate.client.KvClient;
 
 import java.util.Set;
 
-/** A subcommand that works in the keyspace that {@code --keyspace} names, or in its group. */
+/** A subcommand that acts on the {@code --keyspace} keyspace, or on the group that hosts it. */
 public abstract class KeyspaceScopedCommand extends Subcommand {
 
     @Override

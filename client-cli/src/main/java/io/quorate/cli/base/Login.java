@@ -42,9 +42,9 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Completes this login from the contexts file with the password file that the environment
-     * names, unless the environment names another user. Other secrets in the environment are
-     * ignored, because they are assumed to be for another cluster.
+     * This login comes from kvctl's contexts file. If it has a user but no password file, takes the
+     * password file from the environment variables, unless they name another user. Ignores their
+     * other secrets, which are assumed to be for another cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

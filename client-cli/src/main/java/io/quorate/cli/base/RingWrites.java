@@ -137,8 +137,8 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. Retries it after OVERLOADED, but only if another call has succeeded meanwhile.
-     * All concurrent calls share the user's rate limit, so this call may be admitted next.
+     * Makes a call. Retries it after OVERLOADED if another call has succeeded meanwhile. In that
+     * case this call may just have lost to that one under the user's shared rate limit.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

@@ -81,7 +81,10 @@ public abstract class Subcommand extends KvctlCommand {
         if (values.isEmpty() && isGiven(option)) throw usageError(option + " names nothing");
     }
 
-    /** Throws a usage error if any of these options was given: "OPTION has no effect TASK". */
+    /**
+     * Throws a usage error if any of these options was given. {@code task} ends the message, as in
+     * "--ttl has no effect with --listen".
+     */
     public final void rejectOptions(String task, String... options) {
         for (String option : options) {
             if (!spec().commandLine().getParseResult().hasMatchedOption(option)) continue;
@@ -94,7 +97,7 @@ public abstract class Subcommand extends KvctlCommand {
         printError(reason, Outcome.NOT_DONE, why);
     }
 
-    /** Prints the error of a command that changed nothing, and returns a refusal's exit code. */
+    /** Prints why a command was refused and changed nothing. Returns the exit code for that. */
     public final int refuse(String reason, String why) {
         printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;

@@ -18,8 +18,8 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that may identify a user. Every certificate counts
-     * except a node certificate, because the server can take the common name as a user name.
+     * Whether the directory has a certificate that may identify a user. Any certificate other than
+     * a node's may do so, because the server can use its common name as the user name.
      */
     static boolean isIn(Path directory) {
         try {

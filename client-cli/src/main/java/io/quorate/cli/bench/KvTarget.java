@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 /** Sends the load to Quorate, with callbacks of the Java client. */
 public final class KvTarget {
 
-    /** The number of distinct random values: enough that no layer can compress them away. */
+    /** How many random values the puts use: enough that compression gains nothing from repeats. */
     private static final int VALUES = 64;
 
     private static final byte[] KEY_OF_ZERO = "bench/000000000".getBytes(StandardCharsets.US_ASCII);

@@ -19,8 +19,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The files of a CA, and below them a directory for each node and user. A node may read its files
- * at any time, so each is replaced atomically.
+ * A directory with a CA's files, and a subdirectory for each node and user. Each file is replaced
+ * atomically, because a node may read its files at any time.
  */
 final class CertificateDirectory {
 

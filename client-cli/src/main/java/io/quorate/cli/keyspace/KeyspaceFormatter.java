@@ -33,7 +33,7 @@ final class KeyspaceFormatter {
         return max == 0 ? held + unit : held + " of " + max + unit;
     }
 
-    /** Prints one keyspace. Warns if its key and byte counts come from a non-replica. */
+    /** Prints one keyspace. Warns if the node that counted its keys and bytes is not a replica. */
     static void print(Subcommand command, KeyspaceResult result) throws IOException {
         command.print(describe(result.keyspace()), json -> fields(json, result));
         String node = result.header().node();

@@ -35,7 +35,7 @@ public abstract class ElementsCommand extends KvCommand {
             description = "The elements.")
     private List<String> elements;
 
-    /** Applies the update to each element. {@code done} is the verb of the report: "added". */
+    /** Applies the update to each element. {@code done} is the word to print, such as "added". */
     final int update(Kv store, Function<Bytes, Update> update, String done) throws IOException {
         List<Header> written = new ArrayList<>();
         try {

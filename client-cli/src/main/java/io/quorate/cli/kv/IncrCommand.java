@@ -120,8 +120,8 @@ public final class IncrCommand extends WriteCommand {
 
     /**
      * The transaction that stores the sum if the key is unchanged. It keeps the key's remaining
-     * TTL. Empty if less than a second is left, which is the minimum TTL. A put would then extend
-     * the TTL, so a busy counter would never expire.
+     * TTL. Returns empty if the key has less than the minimum TTL of one second left. A put would
+     * have to round the TTL up, so a busy counter would never expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
         Bytes name = bytes(key);

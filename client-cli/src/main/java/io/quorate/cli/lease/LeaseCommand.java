@@ -128,7 +128,7 @@ public final class LeaseCommand extends CommandGroup {
                     validUntil = sentNanos + lease.ttl().toNanos();
                     pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
                 } catch (KvException why) {
-                    // Retry while the lease lasts, so that an election does not end the lease.
+                    // Retry until the lease expires, so that it survives a leader election.
                     boolean lasts = System.nanoTime() - validUntil < 0;
                     boolean isGone =
                             why.reason() == Reason.LEASE_NOT_FOUND

@@ -19,9 +19,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The child process that runs under a lock, and all its descendants. Each process has the lock's
- * fencing token in its environment, so kvctl can find a process whose parent has exited. The
- * processes stay in the terminal's process group, so they can read input and receive Ctrl-C.
+ * The child process that runs under a lock, and all its descendants. Each inherits the lock's
+ * fencing token in an environment variable. kvctl searches for that token to find descendants whose
+ * parent has exited. The processes stay in the terminal's process group, so they can read input and
+ * receive Ctrl-C.
  */
 final class ChildProcess {
 

@@ -9,7 +9,7 @@ import io.quorate.client.CheckResult.Impact;
 
 import java.io.IOException;
 
-/** Prints what a change or a stop of members would do to each keyspace. */
+/** Prints how a membership change, or stopping some members, would affect each keyspace. */
 record CheckReport(CheckResult result, boolean isSafe) {
 
     /** Prints the report, which as text ends with the summary. Returns the exit code. */

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Makes the command line that starts a new member. It gives the addresses for peers and clients,
- * because kvd's defaults work on one machine only.
+ * Makes the command line that starts a new member. The command sets the peer and client addresses
+ * explicitly, because kvd's defaults work only if all members are on one machine.
  */
 final class JoinCommandLine {
 

@@ -59,7 +59,7 @@ public final class MemberWriteQuorumCommand extends MemberChangeCommand {
                 : meaning(Integer.parseInt(voters)) + ", while that is less than a majority";
     }
 
-    /** Prints what a write quorum means. Size 0 stands for a majority, and prints nothing. */
+    /** Explains a write quorum of this size to the user. Prints nothing for 0 (a majority). */
     public static void print(int size, Streams streams) throws IOException {
         if (size > 0) streams.line("Write quorum: " + meaning(size) + ".");
     }

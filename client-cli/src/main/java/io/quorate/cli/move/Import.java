@@ -170,8 +170,9 @@ final class Import {
     }
 
     /**
-     * Advances the cluster's revision beyond etcd's. Otherwise a client that resumes its watch at
-     * an etcd revision would get no events. Returns a warning if the revision cannot be advanced.
+     * Advances this cluster's revision beyond that of the imported etcd cluster. Otherwise a client
+     * that resumes a watch at its last etcd revision would get no events. Returns a warning if the
+     * revision cannot be advanced.
      */
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();

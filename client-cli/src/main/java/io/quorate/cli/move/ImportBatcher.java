@@ -84,7 +84,7 @@ final class ImportBatcher {
         waitingBytes = 0;
     }
 
-    /** Whether a failed batch may be partly stored, which only a quorum keyspace allows. */
+    /** Whether a failed batch may be partly stored. That can happen only in a quorum keyspace. */
     boolean mayBePartlyStored() {
         return ring.filter(RingWrites::mayHaveWritten).isPresent();
     }

@@ -40,7 +40,7 @@ record ImportCheckpoint(Path file, String task, long epoch) {
                 throw invalid(
                         "is the checkpoint of an import with another source, target or options");
             }
-            // Checkpoints before release 0.4.0 have no epoch (count of restores and failovers).
+            // The epoch counts restores and failovers. Checkpoints from before 0.4.0 lack it.
             if (saved.has("epoch") && saved.count("epoch") != epoch) {
                 throw invalid(
                         "is from before a promotion or a sole survivor, which may have lost its"

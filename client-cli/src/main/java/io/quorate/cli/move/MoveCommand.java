@@ -100,9 +100,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // If a request's outcome is unknown, exit with UNREACHABLE. The usual exit code would
-            // say that a write may have happened, but the request may only have asked for a lease's
-            // TTL. Such a query goes through the log like a write, but changes no key.
+            // If a request's outcome is unknown, exit with UNREACHABLE. The usual exit code means
+            // "a write may have happened", which could be wrong here. A query for a lease's TTL can
+            // also have an unknown outcome, because it goes through the log, yet it changes no key.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

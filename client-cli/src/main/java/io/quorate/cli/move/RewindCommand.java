@@ -56,8 +56,8 @@ public final class RewindCommand extends MoveCommand {
         Keyspace keyspace = client.keyspaces().describe(keyspace()).keyspace();
         if (keyspace.ring().isPresent())
             return refuse("UNSUPPORTED", "a quorum keyspace has no history: restore a backup");
-        // Refuse a revision from before the keyspace was created. Only group 1 has such revisions,
-        // because its keyspaces share one history. Any other group is created with its keyspace.
+        // Refuse a revision from before the keyspace was created. This can happen only in group 1,
+        // where many keyspaces share one history. Any other group is created with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
             return refuse("KEYSPACE_NOT_FOUND", why + "; nothing was changed");

@@ -31,7 +31,7 @@ final class SharedLeases {
         this.leases = leases;
     }
 
-    /** Grants a lease with the given TTL for each named lease of the source that has none yet. */
+    /** Grants a lease in this cluster, with the given TTL, for each source lease that lacks one. */
     void grant(Map<String, Duration> ttls) {
         var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
         known.putAll(ConcurrentCalls.call(missing, name -> grant(ttls.get(name))));

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Describes a failure in one line: what went wrong, why, the command's outcome, and what to do. */
 public final class ErrorMessages {
 
-    /** What a reason means, and the exit code of a command that was not done for that reason. */
+    /** A failure reason's description, and the exit code if the command did not take effect. */
     private record Summary(int exitCode, String description) {}
 
     private ErrorMessages() {}
@@ -55,7 +55,7 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }
 
-    /** The error reason's name for scripts. As in earlier releases, OTHER is PROTOCOL_BROKEN. */
+    /** The reason's name for scripts. OTHER is printed as PROTOCOL_BROKEN, for compatibility. */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }
@@ -169,8 +169,8 @@ public final class ErrorMessages {
     }
 
     /**
-     * Advises what to check after an unknown outcome. After a write of a key it does not advise a
-     * read, since the write may still take effect after that read.
+     * Advice on what to check after an unknown outcome. For a write of a key, reading the key is
+     * not advised, because the write may still take effect after that read.
      */
     private static String adviceAfterUnknown(String verb) {
         String again = " before you try again";

@@ -139,8 +139,8 @@ public record Streams(
     }
 
     /**
-     * The standard input of a command in the shell. The shell reads its commands from the real one,
-     * and a command that read it too would consume them.
+     * The standard input of a command that runs in kvctl's shell: every read fails. If the command
+     * could read the real standard input, it would consume the shell's next commands.
      */
     @SuppressWarnings("InputStreamSlowMultibyteRead") // the first byte fails
     public static final class NoInput extends InputStream {

@@ -101,8 +101,8 @@ public final class ShellCommand extends KvctlCommand {
     }
 
     /**
-     * Reports an interrupted script, and returns its exit code. The code 130 promises that nothing
-     * was changed, so it is used only if no line had finished.
+     * Reports an interrupted script, and returns its exit code. Exit code 130 tells the user that
+     * nothing was changed, so it is returned only if no line of the script had finished.
      *
      * @param lines how many lines were begun
      * @param code the exit code of the last command
@@ -124,7 +124,7 @@ public final class ShellCommand extends KvctlCommand {
         }
     }
 
-    /** The history file, which only its owner can read. Empty if there is no place for it. */
+    /** The history file, readable only by its owner. Empty if history is off or cannot be saved. */
     private Optional<Path> historyFile() {
         if (history == ShellPrompt.History.none) return Optional.empty();
         Map<String, String> environment = streams().environment();

@@ -69,8 +69,8 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
             return reader.get(Bytes.utf8("any")).header().revision();
         } catch (KvException why) {
             if (!ErrorMessages.isDenial(why)) throw why;
-            // The user may not read keys. Get the revision from the keyspace's metadata instead,
-            // which is also a linearizable read.
+            // This user has no permission to read keys. Get the revision from the keyspace's
+            // metadata instead, which is also a linearizable read.
             return keyspace.equals("default")
                     ? client.keyspaces().list().header().revision()
                     : client.keyspaces().describe(keyspace).header().revision();
@@ -101,7 +101,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
         return " does not answer";
     }
 
-    /** The problems of a group other than group 1, on the members that answer. */
+    /** The problems of one non-metadata group, on the members that answer. */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();
         if (!group.hasLeader()) return List.of(name + " has no leader");

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** One group, as the members that answer (at least one) see it. The map's keys are member ids. */
 public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
-    /** Fetches the groups from the members that answered, in order. Old releases list no groups. */
+    /** Fetches the groups, sorted by number, from the reachable members. Old releases list none. */
     static List<GroupView> fetch(KvClient client, MemberStatuses cluster) {
         List<CompletableFuture<GroupList>> asked = new ArrayList<>();
         for (MemberStatuses.Row row : cluster.rows()) {
@@ -80,7 +80,7 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
         return byMember.values().stream().mapToLong(this::lag).max().orElse(0);
     }
 
-    /** A table for rows of groups, with more columns at its end. */
+    /** An empty table for listing groups: the standard columns, followed by {@code more}. */
     static Table table(String... more) {
         String[] titles = {
             "GROUP", "KEYSPACE", "ENGINE", "LEADER", "TERM", "REVISION", "LAG", "STORE"

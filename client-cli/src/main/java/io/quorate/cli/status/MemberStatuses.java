@@ -198,7 +198,7 @@ public record MemberStatuses(List<Row> rows) {
         return statuses().stream().mapToLong(value).max().orElse(0);
     }
 
-    /** Writes a member's role and log position as fields of the open object. */
+    /** Adds a member's role and log position to the JSON object that is being written. */
     void progressFields(Json json, MemberStatus status) {
         json.field("role", Text.lowerCase(status.role()))
                 .field("term", status.header().term())

@@ -86,7 +86,7 @@ public final class StatusCommand extends Subcommand {
         GroupView.print(groups, streams);
     }
 
-    /** Prints members' build commits, only on a terminal. Scripts use JSON's build_commit. */
+    /** Prints the commit each member was built from. Terminal only; scripts use the JSON output. */
     private static void printBuildCommits(MemberStatuses cluster, Streams streams)
             throws IOException {
         Map<String, List<String>> members = new LinkedHashMap<>();

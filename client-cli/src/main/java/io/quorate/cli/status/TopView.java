@@ -105,7 +105,7 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
         return decimal(bytes / 1024.0 / 1024.0) + " MiB";
     }
 
-    /** Writes the view as JSON. A field that {@code kvctl status} also has keeps its name. */
+    /** Writes the view as JSON. Fields shared with {@code kvctl status} have the same names. */
     void fields(Json json) {
         json.field("leader", leader())
                 .field("term", term())

@@ -23,14 +23,17 @@ public record Finding(String checker, Verdict verdict) {
     private static final Promises IN_SESSIONS = (operation, _) -> operation.session() != 0;
 
     /**
-     * The findings of all checkers that a model includes. Throws {@code IllegalArgumentException}
-     * if a checker cannot check the history.
+     * Runs all checkers of a consistency model, and returns their findings. Throws {@code
+     * IllegalArgumentException} if a checker cannot check the history.
      */
     public static List<Finding> of(History history, Model model) {
         return of(history, model, Linearizability.STEPS_MAX_DEFAULT);
     }
 
-    /** The findings of a model's checkers, with the given step limit for each key's search. */
+    /**
+     * Runs the checkers of a consistency model on a history. {@code stepsMax} limits the steps of
+     * each key's linearizability search.
+     */
     static List<Finding> of(History history, Model model, long stepsMax) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);

@@ -21,7 +21,7 @@ record LockClient(
     /** The prefix of the key that the lock protects. */
     static final String FENCED = "fenced/";
 
-    /** The lock's TTL. It is short, so that locks also expire when members fail. */
+    /** The lock's TTL. It is short, so that the test sees locks expire while members are down. */
     private static final Duration TTL = Duration.ofSeconds(2);
 
     private static final Duration LOCK_WAIT = Duration.ofMillis(100);
@@ -34,7 +34,7 @@ record LockClient(
                     .tryLock(executor.key(LOCK), LOCK_WAIT)
                     .ifPresent(this::write);
         } catch (KvException notLocked) {
-            // Only taking the lock can throw. Ignore that: the history records only writes.
+            // Ignore a failure to take the lock: the test history records only the writes.
         }
     }
 

@@ -25,7 +25,7 @@ final class MemberClients implements AutoCloseable {
     /** The most clients to open for one member, since each keeps a thread until the run ends. */
     static final int CLIENTS_MAX = 32;
 
-    /** The current client of one member, and whether the member has failed recently. */
+    /** The client now used to reach one member, and whether that member has failed recently. */
     static final class Member {
 
         private final KvClient.Builder opener;
@@ -51,9 +51,9 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces the client for this member if another member has answered. Such a client has
-         * failed over, and would keep using the other member. The first answer tells this member's
-         * id, because a new client knows no other member's address.
+         * Opens a new client for this member if a different member has answered. That means that
+         * the old client has failed over, and would keep using the wrong member. A new client knows
+         * only this member's address, so its first answer reveals this member's id.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered

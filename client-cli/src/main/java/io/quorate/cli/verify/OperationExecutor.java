@@ -65,7 +65,7 @@ final class OperationExecutor {
         }
     }
 
-    /** The outcome of an operation that threw. A write whose response is lost is unknown. */
+    /** The outcome of an operation that threw. It is unknown for a write whose reply was lost. */
     static Outcome outcome(Invocation invocation, KvException why) {
         return switch (why.outcome()) {
             case NOT_DONE -> new Outcome.Fail();

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
-    /** To keep each history short, the oldest key is replaced once per this many operations. */
+    /** After this many operations a new key replaces the oldest, to keep key histories short. */
     private static final int OPERATIONS_PER_KEY = 100;
 
     /** How long the replicas may take to agree when the clients have ended. */
@@ -49,7 +49,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     private static final Optional<String> NO_MAJORITY =
             Optional.of("no majority answered the last read");
 
-    /** A keyspace of counters or of sets. {@code promise} names its check in the report. */
+    /** A keyspace of counters or of sets. {@code promise} is the guarantee's name in the report. */
     private record DataType(String keyspace, String promise, DataTypeWorkload workload) {}
 
     private final List<DataType> dataTypes = new CopyOnWriteArrayList<>();
@@ -140,7 +140,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         return 2 * answered > copies ? findings : Finding.weakened(findings, NO_MAJORITY);
     }
 
-    /** Tries a read with ever smaller quorums, and returns the first that works; 0 if none does. */
+    /** Tries a read with ever smaller quorums. Returns the first quorum that works, or 0. */
     private static int highestQuorum(int copies, IntConsumer read) {
         for (int r = copies; r > 0; r--) {
             try {

@@ -92,7 +92,7 @@ public final class TxnWorkload {
         wrongSums.add(new Anomaly("wrong sum", why, List.of()));
     }
 
-    /** Picks a random keyspace for a list. Returns its name in the history, KEYSPACE:NAME. */
+    /** Puts a list's name in a random keyspace. Returns KEYSPACE:NAME, as used in the history. */
     private String list(RandomGenerator random, String name) {
         return accounts.keyspaces().get(random.nextInt(accounts.keyspaces().size())) + ":" + name;
     }

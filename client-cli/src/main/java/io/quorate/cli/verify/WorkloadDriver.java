@@ -29,7 +29,7 @@ public abstract class WorkloadDriver<R> {
 
     interface ClientFactory {
 
-        /** Creates one step of a client, which the driver repeats. Clients are numbered from 1. */
+        /** Creates the task that a client runs in a loop. Clients are numbered from 1. */
         Runnable create(int number, SplittableRandom random);
     }
 
@@ -70,7 +70,7 @@ public abstract class WorkloadDriver<R> {
         return leftBehind;
     }
 
-    /** Whether the history has reached its size limit, which ends the clients. */
+    /** Whether the history has reached its limit of operations. The clients then stop. */
     boolean isFull() {
         return soFar() >= settings.operationsMax();
     }

@@ -19,7 +19,7 @@ final class Certificates implements AutoCloseable {
     private final TemporaryDirectory directory = new TemporaryDirectory();
     private final String ofClients;
 
-    /** {@code ofClients} is the nodes' {@code --client-certs} flag: "demand" or "ask". */
+    /** {@code ofClients} is the value for kvd's {@code --client-certs}: "demand" or "ask". */
     Certificates(String ofClients) {
         this.ofClients = ofClients;
     }

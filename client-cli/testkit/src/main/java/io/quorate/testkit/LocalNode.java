@@ -29,7 +29,7 @@ final class LocalNode extends Node {
     /**
      * Creates the members of a new cluster, without starting them.
      *
-     * @param firstWords the words of each member's command line that come before its own flags
+     * @param firstWords the start of every member's command line, before the member's own flags
      */
     static List<Node> cluster(
             List<String> ids,

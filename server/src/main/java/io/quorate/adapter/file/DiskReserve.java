@@ -36,7 +36,7 @@ public final class DiskReserve {
     }
 
     /**
-     * The reserve on a directory's file system.
+     * Creates a free-space check for the file system that holds a directory.
      *
      * @param isOverQuota reports an exhausted quota that the file system's statistics do not show
      */

@@ -5,7 +5,7 @@ import io.quorate.replica.journal.JournalResponses;
 /** Receives the journal thread's results. Runs on that thread, so it must only enqueue. */
 public interface JournalListener extends JournalResponses {
 
-    /** The last call: the journal writes and acknowledges nothing more. The process must end. */
+    /** The journal has failed, and writes and acknowledges nothing more. The process must end. */
     void failed(Throwable cause);
 
     /**

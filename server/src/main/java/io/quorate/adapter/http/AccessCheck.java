@@ -34,8 +34,8 @@ record AccessCheck(Authority authority, Executor thread) {
     }
 
     /**
-     * Responds with console data, if the caller is authorized. Passes the user's name and the
-     * visitor to {@code page}. Both are empty while authentication is off.
+     * Responds with the data from {@code page}, if the caller is authorized. {@code page} gets the
+     * user's name and the visitor; while authentication is off, it gets empty values instead.
      */
     CompletionStage<HttpReply> console(
             Visitor visitor, Permission permission, String path, Page page) {

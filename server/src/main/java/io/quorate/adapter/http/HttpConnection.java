@@ -126,7 +126,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                         });
     }
 
-    /** Starts the next request. Runs only once the last response is sent, for backpressure. */
+    /** Starts the next request. For backpressure, runs only after the previous response is sent. */
     private void proceed(ChannelHandlerContext context) {
         Request next = waiting.poll();
         if (next != null) {

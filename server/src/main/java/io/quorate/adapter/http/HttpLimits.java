@@ -27,7 +27,7 @@ public record HttpLimits(int connectionsMax, Duration probeWait, Duration client
     /** The timeout of a console request; longer than the console's own calls to the cluster. */
     static final Duration CONSOLE_WAIT = Duration.ofSeconds(10);
 
-    /** The defaults, with this many connections. Probes time out after 1 s, as in orchestrators. */
+    /** Default limits for this many connections. Health probes get 1 s, as in Kubernetes. */
     public static HttpLimits of(int connectionsMax) {
         return new HttpLimits(connectionsMax, Duration.ofSeconds(1), Duration.ofSeconds(30));
     }

@@ -28,12 +28,13 @@ public final class OriginPolicy {
     }
 
     /**
-     * The origin of a request by its headers; a missing header is empty.
+     * Where an HTTP request comes from, according to its headers. A missing header is an empty
+     * string.
      *
-     * @param scheme by which the request has come: http or https
-     * @param host the name by which the client knows this server
-     * @param origin the site of the page that sends the request
-     * @param site how the browser relates that site to this server (Sec-Fetch-Site)
+     * @param scheme the request's scheme: http or https
+     * @param host the Host header: the name by which the client knows this server
+     * @param origin the Origin header: the site of the page that sends the request
+     * @param site the Sec-Fetch-Site header: how the browser relates that site to this server
      */
     record Caller(String scheme, String host, String origin, String site) {}
 

@@ -111,8 +111,8 @@ public final class NodeLoop implements Mailboxes {
     }
 
     /**
-     * Takes no more requests, waits until the accepted ones are complete, and stops the replicas. A
-     * write that takes longer than the timeout ends with an unknown outcome. Not on the loop.
+     * Refuses new requests, waits for the accepted ones, and stops the replicas. A write that takes
+     * longer than the timeout ends with an unknown outcome. Do not call this on the event loop.
      */
     public void stop(Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
@@ -203,7 +203,7 @@ public final class NodeLoop implements Mailboxes {
         wakeAt(dueNanos, now);
     }
 
-    /** Sets a timer to run the replicas. Even if they are due now, pending I/O then goes first. */
+    /** Sets a timer to run the replicas. Even with no delay, a timer lets pending I/O run first. */
     private void wakeAt(long nanos, long now) {
         if (nanos >= alarmNanos || loop.isShuttingDown()) return;
         alarm.ifPresent(later -> later.cancel(false));

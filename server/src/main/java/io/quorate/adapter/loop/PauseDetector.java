@@ -15,7 +15,10 @@ final class PauseDetector {
     /** The shortest event loop stall that counts as a pause. An idle loop runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
-    /** After an event loop pause, a timer ticks at this interval. Sockets are read in between. */
+    /**
+     * The interval of the timer that runs after an event loop pause. The loop reads its sockets
+     * between two ticks.
+     */
     static final long TICK_NANOS = 30_000_000;
 
     /**
@@ -34,7 +37,7 @@ final class PauseDetector {
     private long pausedNanos;
     private long ticks;
 
-    /** {@code afterATick} must run a task on the loop after {@link #TICK_NANOS}. */
+    /** {@code afterATick} must run each task on the event loop, {@link #TICK_NANOS} later. */
     PauseDetector(LongSupplier clock, Executor afterATick) {
         this.clock = clock;
         this.afterATick = afterATick;

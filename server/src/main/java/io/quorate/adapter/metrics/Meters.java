@@ -42,7 +42,7 @@ final class Meters {
 
     /**
      * Creates a table of metrics whose names begin with the prefix. Each scrape calls {@code rows},
-     * which must return a bounded number. Each row's labels must be unique.
+     * which must return a bounded number of rows. Each row's labels must be unique.
      */
     <R> MetricTable<R> table(
             String prefix, Supplier<Collection<R>> rows, Function<R, Tags> labels) {

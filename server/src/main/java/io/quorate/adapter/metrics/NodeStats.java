@@ -42,7 +42,7 @@ public record NodeStats(
         return groups.stream().mapToLong(stat).sum();
     }
 
-    /** The highest value of the groups that have one; NaN if none has. */
+    /** The maximum of a statistic over the groups that report it; NaN if none does. */
     double max(ToDoubleFunction<GroupSample> stat) {
         return groups.stream().mapToDouble(stat).filter(Double::isFinite).max().orElse(Double.NaN);
     }

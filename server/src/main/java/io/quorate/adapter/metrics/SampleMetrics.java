@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The metrics that are read from the {@link NodeSample} at each scrape. Roles and log positions
- * describe group 1; load figures are summed over all groups.
+ * describe the metadata group (group 1); load figures are summed over all groups.
  */
 record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
 

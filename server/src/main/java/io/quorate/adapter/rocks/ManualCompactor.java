@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 /**
  * Reclaims disk space with manual compactions. RocksDB compacts only while it is written to, so an
  * idle store would keep the space of deleted rows. RocksDB also never merges files that do not
- * overlap. So each flush would add one more file to the column family CHANGES, which holds the
- * changes in revision order.
+ * overlap. The column family CHANGES is sorted by revision, so its files do not overlap, and each
+ * flush would leave one more file.
  *
- * <p>A column family that may have garbage gets a pass: a stepwise {@link GarbageScan} that
- * compacts each range with enough garbage. One thread at a time compacts; any thread may request a
- * pass.
+ * <p>A column family that may have garbage gets a pass: a {@link GarbageScan} goes through it step
+ * by step, and each range with enough garbage is compacted. One thread at a time compacts; any
+ * thread may request a pass.
  */
 final class ManualCompactor implements AutoCloseable {
 
@@ -190,7 +190,7 @@ final class ManualCompactor implements AutoCloseable {
         boolean step() throws RocksDBException {
             if (!isRunning && !begin()) return false;
             long begun = System.nanoTime();
-            // Clear the flag first, so that an exception below ends the scan.
+            // Clear isRunning first, so that the scan stops if the code below throws.
             isRunning = false;
             try {
                 GarbageScan.Usage range = scan.next(next);

@@ -105,7 +105,7 @@ public final class RocksBudget {
         compactionThread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** Ends the threads, after the stores are closed. Without work they also end by themselves. */
+    /** Stops the threads. Call it after closing the stores. Idle threads also end by themselves. */
     public void stopThreads() {
         compactionThread.shutdownNow();
         if (thread instanceof ExecutorService own) own.shutdown();

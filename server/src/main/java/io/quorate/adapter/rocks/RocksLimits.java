@@ -23,8 +23,8 @@ public record RocksLimits(
     public static final int STORE_FILES_USUAL = 20;
 
     /**
-     * The absolute minimum of descriptors for a store: enough for two open SST files. Nine go to
-     * its directory, lock, logs and manifest.
+     * The absolute minimum of descriptors for a store: two for open SST files, and ten that RocksDB
+     * reserves. It uses nine of those ten for the directory, lock, logs and manifest.
      */
     public static final int STORE_FILES_MIN = 12;
 

@@ -91,8 +91,8 @@ final class RocksOpener {
     }
 
     /**
-     * Whether the directory holds a database. RocksDB names its current manifest in the file
-     * CURRENT, so a manifest without that file means corruption.
+     * Whether the directory holds a database, which RocksDB's file CURRENT shows. Throws if there
+     * is a MANIFEST file but no CURRENT file, because that means corruption.
      */
     private static boolean exists(Path directory) throws StoreOpenException {
         Path orphan;

@@ -40,9 +40,10 @@ import java.util.function.Predicate;
 public final class RocksStore implements Store {
 
     /**
-     * One point read in this many adds its block to the block cache. The others do not, because an
-     * eviction costs as much as a read. Hot keys have their own cache above this store, and
-     * uniformly random reads rarely reuse a block. Sequential reads still find most blocks cached.
+     * Only every Nth point read adds its block to the block cache, because evicting a block costs
+     * as much as reading one. Little is lost: hot keys have their own cache above this store,
+     * uniformly random reads rarely reuse a block, and sequential reads still find most blocks
+     * cached.
      */
     private static final int GETS_PER_CACHE_FILL = 8;
 
@@ -324,7 +325,7 @@ public final class RocksStore implements Store {
         void run() throws RocksDBException;
     }
 
-    /** Runs optional work; false if it fails. Disk errors surface at the next write or flush. */
+    /** Runs optional work. Returns false on failure; a later write or flush reports disk errors. */
     private boolean attempt(Attempt work) {
         if (!guard.tryAcquire()) return false;
         try {

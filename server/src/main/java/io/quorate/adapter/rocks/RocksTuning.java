@@ -29,9 +29,9 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * The memtable budget is divided by this number to get the size of one memtable. Two column
-     * families are busy: current values, and changes by revision. Each has one active memtable, and
-     * up to two that are being flushed.
+     * The memtable budget is divided by this number to get the size of one memtable. It estimates
+     * how many exist at once. The two busy column families (current values, and changes by
+     * revision) each have one active memtable and up to two being flushed: two to six in all.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 
@@ -44,7 +44,10 @@ final class RocksTuning implements AutoCloseable {
     private static final int FILES_TO_STOP = 60;
     private static final long LEVEL_BASE_BYTES = 128 << 20;
 
-    /** The memtable arena block size. RocksDB's default of 1 MiB would cost an idle group 4 MiB. */
+    /**
+     * The memtable arena block size. With RocksDB's default of 1 MiB, even an idle group would take
+     * 4 MiB: one block for each of its four column families.
+     */
     private static final long MEMTABLE_STEP_BYTES = 32 << 10;
 
     /** The increment in which disk space is preallocated for the manifest. */

@@ -18,7 +18,7 @@ final class ScanThrottle {
      */
     private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
 
-    /** After this long without a put, the workload no longer counts as overwriting rows. */
+    /** After this long without a put, the throttle assumes that overwrites have stopped. */
     private static final long LULL_NANOS_MAX = 5_000_000_000L;
 
     private long workedNanos;

@@ -47,8 +47,8 @@ final class WriteThrottle {
     }
 
     /**
-     * Records a refused write. The retry must wait as long as it takes, at the allowed rate, to
-     * write this write's bytes plus the previous write's bytes.
+     * Records a refused write. Its retry is delayed by the size of this write plus the size of the
+     * previous write, divided by the allowed write rate.
      */
     void refused(int bytes) {
         isActive = true;

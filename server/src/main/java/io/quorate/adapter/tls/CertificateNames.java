@@ -44,7 +44,7 @@ record CertificateNames(String cluster, TlsSettings.CertNames users) {
         return new Identity(node(certificate), user, Fingerprints.ofAllForms(certificate));
     }
 
-    /** Whether the certificate has a node URI, of any cluster. */
+    /** Whether the certificate names a node of any cluster: quorate://CLUSTER/node/NAME. */
     static boolean isOfNode(X509Certificate certificate) {
         return uris(certificate).stream().anyMatch(ANY_NODE.asMatchPredicate());
     }

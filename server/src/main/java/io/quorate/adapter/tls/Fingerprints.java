@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Certificate fingerprints: SHA-256, in lower-case hex. A CA signs only a certificate's body, so
- * anyone can re-encode the rest, or turn an ECDSA signature (r, s) into the equally valid (r, n -
- * s). A revocation must therefore match all these forms.
+ * Certificate fingerprints: SHA-256, in lower-case hex. A CA signs only a certificate's body. So
+ * anyone can change a fingerprint by re-encoding the unsigned part, or by replacing an ECDSA
+ * signature (r, s) with the equally valid (r, n - s). A revocation must match all these variants.
  */
 final class Fingerprints {
 
@@ -50,7 +50,7 @@ final class Fingerprints {
         }
     }
 
-    /** The fingerprint of the certificate exactly as it is encoded. */
+    /** The SHA-256 of the certificate's exact bytes. Other encodings of it hash differently. */
     static String of(X509Certificate certificate) {
         try {
             return sha256(certificate.getEncoded());

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 public enum Port {
-    /** The client port. Without ALPN a client gets HTTP/1.1; one that offers both gets HTTP/2. */
+    /** The client port. It speaks HTTP/2 if the client offers that by ALPN, and else HTTP/1.1. */
     CLIENT(Protocol.HTTP_1, Protocol.HTTP_2),
     PEER(Protocol.HTTP_2),
     HTTP(Protocol.HTTP_1);

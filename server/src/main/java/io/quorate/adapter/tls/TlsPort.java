@@ -156,9 +156,9 @@ public final class TlsPort {
         }
 
         /**
-         * Passes a connection to the later handlers after its TLS handshake. At the peer port, a
-         * caller without a node certificate stays connected only to receive an error. So the
-         * handshake's time and byte limits still apply to that caller.
+         * Passes a connection to the later handlers after its TLS handshake. The handshake's time
+         * and byte limits end here, except for a caller at the peer port that has no node
+         * certificate. Such a caller stays connected only to receive an error.
          */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =

@@ -38,7 +38,7 @@ import java.util.function.Function;
  */
 public final class InternalClient implements AutoCloseable {
 
-    /** The timeout of a status call. It ends before the next poll, even if a member hangs. */
+    /** The timeout of a status call. It is below the poll interval, in case a member hangs. */
     private static final long STATUS_MILLIS_MAX = 800;
 
     /** The timeout of a sign-in. It is long, as many passwords may be queued for slow hashing. */
@@ -61,7 +61,7 @@ public final class InternalClient implements AutoCloseable {
     /**
      * @param loop a separate event loop, so that the console takes no time from the replica
      * @param clusterId the expected cluster id; a member of another cluster refuses the call
-     * @param locationOf finds a keyspace's group; empty for a keyspace in group 1
+     * @param locationOf finds a keyspace's group; empty if it has no group of its own
      */
     public InternalClient(
             EventLoopGroup loop,
@@ -156,9 +156,9 @@ public final class InternalClient implements AutoCloseable {
             List<Peer> peers) {}
 
     /**
-     * A member's description of another member or of itself.
+     * One member of the cluster, as reported by a member's status.
      *
-     * @param clockMillis how far its clock is ahead; NaN if that is unknown
+     * @param clockMillis how far the described member's clock is ahead; NaN if that is unknown
      */
     public record Peer(
             String id,
@@ -195,7 +195,7 @@ public final class InternalClient implements AutoCloseable {
             return CompletableFuture.failedStage(new CallFailedException(nobody));
         }
         ManagedChannel channel = channels.to(member.clientAddress());
-        // Otherwise gRPC waits up to two minutes before it retries a member that was down.
+        // Reconnect now. gRPC's backoff for a member that was down can last two minutes.
         channel.resetConnectBackoff();
         var responses = new ResponseCollector<StatusResponse, Member>(loop, InternalClient::member);
         ClusterGrpc.newStub(channel)

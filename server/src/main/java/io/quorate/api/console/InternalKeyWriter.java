@@ -40,7 +40,7 @@ public final class InternalKeyWriter {
 
     public sealed interface Outcome {
 
-        /** The write made this revision, or found nothing to delete. */
+        /** The write took effect, and created this revision. */
         record Done(long revision) implements Outcome {}
 
         /** The write was not done, and never will be. */

@@ -1,6 +1,6 @@
 /**
- * The calls of the web console: statuses, sign-ins, and reads and writes of keys. It must not know
- * how calls are served.
+ * Makes the web console's API calls: status requests, sign-ins, and reads and writes of keys. This
+ * package must not depend on the code that serves those calls.
  *
  * <p>Start reading at {@link io.quorate.api.console.InternalClient}.
  */

@@ -268,7 +268,7 @@ public final class EtcdApi {
         return node.filter(its -> its.availability().wasBehind()).isPresent();
     }
 
-    /** Starts serving etcd calls. Call it once this node has opened its replica of group 1. */
+    /** Starts serving etcd calls. Call it once the local replica of the metadata group is open. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));
         node.get().loop().execute(node.get().availability()::check);
@@ -318,8 +318,8 @@ public final class EtcdApi {
     }
 
     /**
-     * Registers a unary method that uses keys. Its calls first wait until this member may serve
-     * them: see {@link EtcdCall#isAdmitted}.
+     * Registers a unary method that reads or writes keys. Each call first waits until this member
+     * may serve it: see {@link EtcdCall#isAdmitted}.
      */
     private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {

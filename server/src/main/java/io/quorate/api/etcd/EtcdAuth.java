@@ -255,8 +255,8 @@ final class EtcdAuth {
     }
 
     /**
-     * Sends a change to users or roles, and translates its errors to etcd's. {@code ofName} is the
-     * error to return if the name to add already exists, or the name to change is missing.
+     * Sends a change to users or roles, and translates its errors to etcd's. Fails with {@code
+     * ofName} if the name to add exists, the name to change is missing, or authentication is off.
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

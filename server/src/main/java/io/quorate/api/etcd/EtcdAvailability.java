@@ -21,7 +21,7 @@ final class EtcdAvailability {
     /** For this long after a member starts, calls may wait for the member to find a leader. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A member counts as far behind if it has had a leader this long and has not caught up. */
+    /** A member counts as far behind if it has not caught up this long after finding a leader. */
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long CHECK_MILLIS = 50;
@@ -31,7 +31,7 @@ final class EtcdAvailability {
     private final RightsSync sync;
     private final long startNanos = System.nanoTime();
 
-    /** Incoming calls wait for this member to catch up. This future ends their wait. */
+    /** Completes when incoming calls should stop waiting for this member to catch up. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     private long leaderlessNanos = startNanos;

@@ -440,7 +440,7 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // Setting "no key limit" only raises the revision: a store at revision 0 has no limit yet.
+        // Setting "no key limit" is a no-op that creates revision 1: an empty store has no limit.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

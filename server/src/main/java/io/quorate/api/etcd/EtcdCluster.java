@@ -46,7 +46,7 @@ final class EtcdCluster {
                 .thenApply(members -> members(call, members));
     }
 
-    /** Builds the member list. Clients dial its URLs, so they use https if this call does. */
+    /** Builds the member list. Its URLs use https if this call does, because clients dial them. */
     private static Etcd.MembersResponse members(EtcdCall call, List<Member> members) {
         String scheme = call.isEncrypted() ? "https://" : "http://";
         var response = Etcd.MembersResponse.newBuilder().setHeader(call.header());

@@ -66,7 +66,7 @@ final class EtcdLocks {
         }
     }
 
-    /** One attempt to acquire a lock: joins its queue, or resumes waiting at a create revision. */
+    /** One attempt at a lock: joins its queue, or waits on the entry of {@code createRevision}. */
     private interface Attempt {
         CompletableFuture<Place> make(
                 EtcdCall caller, long lease, long createRevision, long waitMillis);
@@ -171,8 +171,8 @@ final class EtcdLocks {
 
     /**
      * Tells the caller that it holds the lock. First waits until this member has applied the lock's
-     * revision, but reports success even if that wait fails. After an error, the caller would hold
-     * the lock without knowing.
+     * revision. Reports success even if that wait fails, because an error would leave the caller
+     * holding the lock without knowing it.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(
@@ -216,7 +216,7 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // If the value is not too large, INVALID means a bad leader key: report "not leader".
+        // Unless the value is too large, INVALID means a bad leader key. Report it as "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

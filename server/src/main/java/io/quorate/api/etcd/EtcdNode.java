@@ -36,7 +36,7 @@ record EtcdNode(
         return header(revision());
     }
 
-    /** A response header. Its revision is at least 1, that of an empty etcd. */
+    /** A response header. Its revision is at least 1, because an empty etcd starts at 1. */
     Etcd.ResponseHeader header(long revision) {
         return Etcd.ResponseHeader.newBuilder()
                 .setClusterId(clusterId)

@@ -130,7 +130,7 @@ final class EtcdTxn {
 
     /**
      * Adds a result's size to the bytes that the transaction has read, and throws if the total is
-     * too large. Used for reads made before the transaction is proposed, as at a past revision.
+     * too large. Used for reads that run before the proposal, such as reads of a past revision.
      */
     private <M extends Message> M count(M found) {
         readBytes += found.getSerializedSize();

@@ -99,7 +99,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         exchange.start(watch.build());
     }
 
-    /** Whether the watch starts beyond this member's next revision. */
+    /** Whether the watch's start revision is above this member's current revision plus 1. */
     boolean startsInFuture() {
         return request.getStartRevision() > node.revision() + 1;
     }

@@ -128,7 +128,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return kept.build();
     }
 
-    /** Cuts an overlong key to the limit plus one byte. It sorts as before among valid keys. */
+    /** Cuts an overlong key to the limit plus one byte, keeping its order against valid keys. */
     private static ByteString bounded(ByteString key) {
         return key.size() <= Limits.KEY_BYTES_MAX
                 ? key

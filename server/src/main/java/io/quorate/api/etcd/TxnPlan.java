@@ -29,9 +29,10 @@ import java.util.stream.Stream;
  * Translates an etcd transaction into Quorate's, and the result back.
  *
  * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate a condition sees
- * the operations before it. Where that matters the condition is hoisted: {@code [put, if C then A
- * else B]} becomes {@code [if C then [put, A] else [put, B]]}. Conditions that lead to a failing
- * step are hoisted too, so that no operation runs on the way to that step.
+ * the operations before it. Where that matters the condition is moved to the front: {@code [put, if
+ * C then A else B]} becomes {@code [if C then [put, A] else [put, B]]}. A condition is also moved
+ * if one of its branches has a step that fails the whole transaction, so that no operation runs
+ * before that failure.
  */
 final class TxnPlan {
 
@@ -49,9 +50,9 @@ final class TxnPlan {
     private long revision;
 
     /**
-     * Moves nested conditions ahead of the operations that could affect them, because etcd
-     * evaluates all conditions first. The operations are then copied into both branches. Throws
-     * etcd's error if that takes too many copies.
+     * Plans an etcd transaction. In etcd, all conditions are evaluated before any operation. So a
+     * nested condition is moved ahead of the operations that could affect it, and those operations
+     * are copied into both of its branches. Throws etcd's error if that takes too many copies.
      */
     TxnPlan(TxnStep.Branch steps) {
         root = steps.map(this::hoist);
@@ -212,7 +213,10 @@ final class TxnPlan {
                 .asRuntimeException();
     }
 
-    /** Records Quorate's result. Throws etcd's error if the transaction reached a failing step. */
+    /**
+     * Records the result of the Quorate transaction. Throws etcd's error if a branch that was taken
+     * contains an invalid operation, such as a read at a compacted revision.
+     */
     void finish(TxnResponse response) {
         revision = response.getHeader().getRevision() - (hasChanged(response.getResult()) ? 1 : 0);
         collect(root, response.getResult(), response.getHeader().getRevision());

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
-    /** How long it may take to connect to the leader before the call is refused as not done. */
+    /** The timeout for connecting to the leader. After it, the call fails without any effect. */
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
     private final EventLoop loop;
@@ -214,8 +214,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /**
      * The error for a forwarded call that the leader has not answered. Empty for a stream that
-     * reached the leader. The pending operations of such a stream may have taken effect, but an
-     * error would tell the client that they had not.
+     * reached the leader, because its pending operations may have taken effect. The client would
+     * take an error to mean that they did not.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -53,7 +53,7 @@ public final class ForwardingChannels {
     private final TlsDialler tls;
     private final Map<NodeId, CachedChannel> open = new TreeMap<>();
 
-    /** {@code buffers} allocates for the leader's responses, which are relayed to clients. */
+    /** {@code buffers} allocates memory for relaying the leader's responses to clients. */
     public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers, TlsDialler tls) {
         this.tls = tls;
         this.loop = loop;

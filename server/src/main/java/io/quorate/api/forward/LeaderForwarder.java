@@ -59,7 +59,7 @@ public final class LeaderForwarder {
         return Optional.of(forwarded);
     }
 
-    /** Whether a pipeline's first batch has only gets, which a member serves without a leader. */
+    /** Whether a pipeline's first batch has only gets. Such a stream is not forwarded. */
     private static boolean onlyReads(Object first) {
         return first instanceof PipelineRequest batch
                 && batch.getOperationsList().stream().allMatch(PipelineOperation::hasGet);

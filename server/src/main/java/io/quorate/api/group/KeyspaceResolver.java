@@ -126,7 +126,7 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Runs a task once this node has applied all that group 1 has committed so far.
+     * Runs a task once this node has applied every entry committed so far in the metadata group.
      *
      * @param then may throw a gRPC error, which fails the call
      */
@@ -226,7 +226,7 @@ public record KeyspaceResolver(
         }
     }
 
-    /** Reads in a known keyspace. If it was deleted, the caller is notified. */
+    /** Reads in the keyspace with this id. Refuses the read if that keyspace was deleted. */
     void readIn(
             ReadLevel level,
             int keyspace,

@@ -144,7 +144,7 @@ public sealed interface ReadLevel {
                     headers.lastGroup());
         }
 
-        /** A new session has seen nothing yet, so it accepts any state. */
+        /** Builds the read. A new session has seen nothing, so an eventual read suffices. */
         @Override
         public ReplicaInput.Request read(ReadCallback callback) {
             if (token.isNew()) return EVENTUAL.read(callback);

@@ -37,7 +37,7 @@ import java.util.function.UnaryOperator;
 public record WriteSubmitter(
         ReplicaMailbox mailbox, ResponseHeaders headers, GrpcErrors failures, CallListener calls) {
 
-    /** Posts a client's put, delete or transaction to the mailbox, and responds to the call. */
+    /** Submits a client's put, delete or transaction to the replica, and responds to the call. */
     public <T> void write(Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
         mailbox.post(toInput(permit, write, responses));
     }
@@ -92,8 +92,9 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. If the command is a retry of an
-     * applied write, the error includes a response header, which tells the client the revision.
+     * The error for a command that the state machine rejected. The error may mean that an earlier
+     * attempt was applied, but its result is lost. It then includes a response header with the
+     * revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection, calls);

@@ -37,7 +37,7 @@ final class ClusterSurveyor {
 
     private static final long ROUND_MILLIS = 100;
 
-    /** The limit on concurrent surveys. Each calls every peer, and only operators start them. */
+    /** The most concurrent surveys: few, as each polls every peer and only operators need them. */
     private static final int OPEN_MAX = 8;
 
     private final ServiceContext node;

@@ -479,7 +479,7 @@ public final class GrpcServers {
         stopNow(0);
     }
 
-    /** Frees the buffers for the next node in this process. Call after the event loop has ended. */
+    /** Lets a later node in this JVM reuse the buffer pool. Call after the event loop has ended. */
     public void recycleBuffers() {
         memory.recycleBuffers();
     }

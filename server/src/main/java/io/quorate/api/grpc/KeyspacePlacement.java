@@ -32,7 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Places and describes keyspaces that have their own group or ring. Runs on the event loop. */
+/**
+ * Decides where to store keyspaces that have their own group or replica set, and describes them to
+ * clients. Runs on the event loop.
+ */
 final class KeyspacePlacement {
 
     /** After deleting a keyspace, the response waits at most this long for the name to be free. */
@@ -156,7 +159,7 @@ final class KeyspacePlacement {
         return plain.build();
     }
 
-    /** The group that stores a keyspace's keys: the one in the directory, or else this group. */
+    /** The group that the keyspace directory lists for a keyspace; this group if it lists none. */
     private GroupId groupOf(Keyspace keyspace) {
         return group.state()
                 .directory()
@@ -166,8 +169,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * All keyspaces of the cluster. Group 1 lists their names. A keyspace's details come from the
-     * local replica of the group that stores the keyspace.
+     * All keyspaces of the cluster. The metadata group (group 1) lists their names. A keyspace's
+     * details come from the local replica of the group that stores the keyspace.
      */
     List<Keyspace> keyspaces() {
         Map<GroupId, ServedGroup> held =
@@ -193,8 +196,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * Called when this node stops serving the group. Now answers the requests to delete its
-     * keyspace. Those responses had to wait until the keyspace's name was free for reuse.
+     * Called when this node stops serving the group. Sends the delayed responses to requests that
+     * deleted the group's keyspace. They were delayed until the keyspace's name could be reused.
      */
     void ended() {
         end.complete(null);

@@ -50,14 +50,17 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** The most bytes per snapshot read. This stays within a client's message size limit. */
     private static final int READ_BYTES_MAX = 1 << 20;
 
-    /** How many reads may wait for the rate limiter: several times what a client sends at once. */
+    /**
+     * How many snapshot reads may wait for the rate limiter. This is several times the number that
+     * one client sends at once.
+     */
     private static final int WAITING_MAX = 32;
 
     private static final String NO_WHOLE_BACKUP =
             "this cluster has keyspaces in groups of their own, which this client would leave out"
                     + " of the backup: save it with a newer kvctl";
 
-    /** How often the reads that wait for the rate limiter are retried. */
+    /** The interval between retries of snapshot reads that wait for the rate limiter. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A snapshot and how many clients hold it. New clients share it until the next write. */

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks that every group and ring keeps its quorum after a membership change, or after some
- * members stop. Methods throw a gRPC error for an invalid request. Runs on the event loop.
+ * Checks that every group and quorum keyspace keeps its quorum after a membership change, or after
+ * some members stop. Methods throw a gRPC error for an invalid request. Runs on the event loop.
  */
 record MembershipSafetyChecks(
         GroupContext context,

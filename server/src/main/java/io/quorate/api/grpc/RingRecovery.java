@@ -26,14 +26,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Recovers a quorum keyspace's replica set (ring) by giving up on leaving replicas that do not
- * respond. Only an operator may decide this, never a replica. Runs on the event loop.
+ * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys. It
+ * gives up on those that do not respond. Only an operator may decide this, never a replica. Runs on
+ * the event loop.
  */
 record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
 
     /**
-     * Recovers the named keyspace's ring, after a linearizable read that brings the directory up to
-     * date. Throws a gRPC error if the request is invalid or this node does not lead.
+     * Recovers the named quorum keyspace's replica set. First updates the keyspace directory with a
+     * linearizable read. Throws a gRPC error if the request is invalid or this node does not lead.
      */
     void recover(RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> call) {
         context.failures().requireFirstGroup();

@@ -163,8 +163,8 @@ record StatusBuilder(
     }
 
     /**
-     * The phase of the membership change. Group 1 reports it as settled only after every group on
-     * this node has completed the change.
+     * The phase of the membership change. Group 1, which holds the cluster's member list, reports
+     * the change as settled only after every group on this node has completed it.
      */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {

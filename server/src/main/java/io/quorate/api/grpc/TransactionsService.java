@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /** Lists and pauses cross-group transactions. Runs on the event loop. */
 final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
 
-    /** The longest pause, so that a crashed backup cannot block transactions for long. */
+    /** The longest pause of transactions, so that a crashed backup cannot block them for long. */
     private static final long PAUSE_MILLIS_MAX = 30_000;
 
     private final GroupContext context;

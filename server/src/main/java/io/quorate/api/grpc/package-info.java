@@ -1,6 +1,6 @@
 /**
- * The two gRPC listeners, for clients and for peers, and the small services. This package puts the
- * services of each group together, so no other package of the API imports it.
+ * The two gRPC listeners, for clients and for peers, and the minor gRPC services. This package
+ * assembles all the services of each group, so no other API package imports it.
  *
  * <p>Start reading at {@link io.quorate.api.grpc.GrpcServers}.
  */

@@ -48,7 +48,7 @@ final class Exchange {
     /** How long a client may leave a response unread while the budget of responses is used up. */
     private static final long UNREAD_SECONDS_MAX = 10;
 
-    /** While this many bytes of responses wait, a stream's service is asked to send no more. */
+    /** A streaming call's service is asked to pause while this many response bytes are unsent. */
     private static final int UNWRITTEN_BYTES_MAX = 32 << 10;
 
     private static final Status TIMED_OUT =
@@ -72,7 +72,7 @@ final class Exchange {
     private Optional<OpenCall<?>> openCall = Optional.empty();
     private Optional<Future<?>> unreadCheck = Optional.empty();
 
-    /** Whether a translation or a socket write is in progress. */
+    /** Whether a message is being converted to or from gRPC, or written to the socket. */
     private boolean isBusy;
 
     private int bodyBytes;
@@ -287,7 +287,10 @@ final class Exchange {
         return null;
     }
 
-    /** Runs the step, then calls {@code then} on the event loop with any exception it threw. */
+    /**
+     * Runs a step, in the thread pool if {@code bytes} is large. Then calls {@code then} on the
+     * event loop, with the step's exception if it threw one.
+     */
     private void run(int bytes, Step step, Consumer<Optional<Throwable>> then) {
         isBusy = true;
         isInPool = bytes > INLINE_BYTES_MAX;

@@ -47,7 +47,7 @@ public final class HttpGateway {
     private static final int HEADER_BYTES_MAX = 16 << 10;
     private static final int KEEP_ALIVE_PROBES = 4;
 
-    /** How long a new connection may take to show its protocol, and then to begin HTTP/2. */
+    /** The timeout for a new connection's first bytes, and separately for its HTTP/2 handshake. */
     public static final long HANDSHAKE_SECONDS_MAX = 10;
 
     private static final String TOO_MANY =
@@ -79,12 +79,12 @@ public final class HttpGateway {
     private final Uploads uploads;
     private final GatewaySlots slots;
 
-    /** The connections that the gRPC server does not know, and so does not close. */
+    /** The connections not handed to the gRPC server, which this gateway must close itself. */
     private final ChannelGroup connections;
 
     /**
-     * @param pool translates large messages; must not be the event loop
-     * @param isCatchingUp whether this node is still catching up, so that the etcd API refuses
+     * @param pool the executor that translates large messages; must not be the event loop
+     * @param isCatchingUp whether this node is still catching up, during which the etcd API refuses
      *     clients; may be called on any thread
      */
     public HttpGateway(

@@ -217,7 +217,7 @@ final class KeyResponses {
         done(done, done.getHeader(), out);
     }
 
-    /** Writes a conditional write's response: the same as a plain write's if the condition held. */
+    /** Responds to a conditional write: as to a plain write if the condition held, else 412. */
     private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
         ResponseHeader header = txn.getHeader();
         if (!txn.getResult().getSucceeded()) {

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Writes the response of etcd's Range as JSON, a large one part by part. If the range had several
- * pages, its keys arrive still serialized, as unknown protobuf fields. One thread at a time uses
- * it.
+ * Writes the response of etcd's Range call as JSON. A large response is written in parts. If the
+ * range was read in several pages, this class gets its keys still serialized, as unknown protobuf
+ * fields. Only one thread at a time may use an instance.
  */
 final class RangeWriter {
 

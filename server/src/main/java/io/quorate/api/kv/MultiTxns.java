@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 /**
  * Serves transactions across keyspaces, in the coordinating group. Runs on the event loop.
  *
- * @param first the state of group 1, which has the names of all keyspaces
+ * @param first the state of the metadata group (group 1), which has the names of all keyspaces
  * @param directory the newest keyspace directory that this node has seen
  */
 public record MultiTxns(
@@ -123,9 +123,9 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group. After a
-     * restart, replaying the log of group 1 (the metadata group) briefly lists such a keyspace
-     * again. The result is empty even then.
+     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group. That
+     * holds even during log replay after a restart, when the metadata group briefly lists the
+     * deleted keyspace again.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

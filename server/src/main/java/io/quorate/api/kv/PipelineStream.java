@@ -71,9 +71,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The started gets that can delay their read until there is memory for the result. They read in
-     * the order sent, because results are sent in that order. Otherwise a later result could take
-     * the memory that an earlier one needs.
+     * The started gets that may postpone reading until there is memory for their result. They read
+     * in request order, which is also the order in which results are sent. Otherwise a later result
+     * could take the memory that an earlier one needs.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -239,7 +239,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return false;
     }
 
-    /** Waits because the responses of other calls use up the response budget. */
+    /** Pauses this stream until the response memory that other calls have used up is free again. */
     private void waitForCapacity() {
         if (isWaitingForCapacity) return;
         isWaitingForCapacity = true;

@@ -89,9 +89,9 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
 
     /**
      * Reports a write that the state machine rejected. The error tells the client not to retry,
-     * because later operations of the pipeline may already be done. One rejection ends the stream
-     * instead: a skipped sequence number, from a client whose exactly-once writes must apply in
-     * order.
+     * because later operations of the pipeline may already be done. The exception is a gap in the
+     * sequence numbers of a client whose exactly-once writes must apply in order. That rejection
+     * ends the stream instead.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /** One group's open pipelines, and what they share. Used on the event loop. */
 public final class Pipelines {
 
-    /** The limit on one group's streams, because each may hold some megabytes. */
+    /** The most open pipeline streams per group. Each may hold some megabytes of memory. */
     static final int STREAMS_MAX = 1_024;
 
     final GroupContext group;

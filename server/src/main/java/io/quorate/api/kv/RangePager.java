@@ -42,7 +42,7 @@ final class RangePager {
     /** The size of a page, in bytes of keys and values. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** How long an idle store snapshot stays open. It keeps the store from reclaiming space. */
+    /** How long an idle store snapshot may stay open. While open, it blocks freeing disk space. */
     private static final long IDLE_SECONDS_MAX = 10;
 
     /** The most open sorted ranges per node. Each holds megabytes until its client takes them. */
@@ -281,7 +281,7 @@ final class RangePager {
             reads.close(view);
         }
 
-        /** Requests a new view at this closed view's revision. Repeated calls do nothing. */
+        /** Asks to reopen this closed view at the same revision. Repeated calls do nothing. */
         void reopen() {
             if (isReopening) return;
             isReopening = true;

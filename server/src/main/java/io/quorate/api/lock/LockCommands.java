@@ -41,7 +41,7 @@ final class LockCommands {
         return new Command.Txn(List.of(created(key, 0)), List.of(put, read), again);
     }
 
-    /** Puts the value, unless the key already has it or is not a queue entry. */
+    /** Puts the value only if the key is an entry of the lock's queue and has a different value. */
     private static Operation putIfChanged(Keys.One key, Command.Put put) {
         var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
         var unlessSo = new Command.Txn(List.of(holds), List.of(), List.of(put));
@@ -62,7 +62,10 @@ final class LockCommands {
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
-    /** The command to remove a queue entry, if present. Throws a gRPC error for a bad fence. */
+    /**
+     * The command to remove a lock's queue entry, if it exists. Throws a gRPC error if the fencing
+     * token is invalid.
+     */
     static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
         Fence place = fence(keyspace, wireFence);
         var key = new Keys.One(place.keyspace(), place.key());
@@ -79,7 +82,7 @@ final class LockCommands {
         return txn(outcome).branch() == Outcome.Branch.SUCCESS;
     }
 
-    /** The outcome of one of these commands, all of which are transactions. */
+    /** Casts a lock command's outcome to a transaction's. Every lock command is a transaction. */
     static Outcome.Txn txn(Outcome outcome) {
         if (outcome instanceof Outcome.Txn txn) return txn;
         throw new InvariantViolation("a place in a queue came out as " + outcome);
@@ -91,8 +94,9 @@ final class LockCommands {
         long lease = LockQueue.lease(place.key()).orElse(0);
         if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // Check that the key is attached to the lease in its name. An ordinary key may be named
-        // like a queue entry, and the lock permission must not let a user change such a key.
+        // Check that the key is attached to the lease whose id is in the key's name. Otherwise it
+        // is an ordinary key that only looks like a queue entry, and lock permission must not allow
+        // changing it.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));

@@ -15,10 +15,10 @@ import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
-/** What locks and elections share. The {@code clock} is monotonic, in nanoseconds. */
+/** What the lock and election services depend on. {@code clock} gives monotonic nanoseconds. */
 public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
 
-    /** Removes a queue entry and responds. {@code response} learns whether the entry existed. */
+    /** Removes a lock's queue entry and responds. {@code response} is told whether it existed. */
     <R> void dequeue(
             Fence place,
             StreamObserver<R> responses,
@@ -34,7 +34,7 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
         group.names().resolve(place.getKeyspace(), responses, submit);
     }
 
-    /** The response header for a command that may have changed a queue. */
+    /** The response header for a command that may have changed a lock's queue of waiters. */
     ResponseHeader header(Outcome outcome, ReplicaPosition position) {
         return group.headers().ofChange(position, LockCommands.txn(outcome).revision());
     }

@@ -118,7 +118,7 @@ record LockQueue(int keyspace, Bytes name) {
                 && live.key().equals(key(lease.getAsLong()));
     }
 
-    /** Whether a key is still in a lock's queue: it must be attached to the lease in its name. */
+    /** Whether a lock waiter's key, NAME/LEASE, is still attached to the lease that it names. */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }

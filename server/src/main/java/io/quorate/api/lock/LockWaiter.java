@@ -153,7 +153,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         watchAfter(seen.getRevision());
     }
 
-    /** Watches the preceding queue entry for the remaining wait time. */
+    /** Watches the entry just ahead in the lock's queue, until this call's deadline. */
     private void watchAfter(long revision) {
         long left = deadlineNanos - context.clock().getAsLong();
         if (left <= 0) {

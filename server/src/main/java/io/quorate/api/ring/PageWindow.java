@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 final class PageWindow {
 
     /**
-     * The most bytes of range read pages that may be requested at a time. Three replicas may each
-     * send this much, and the total still fits the memory budget for requests.
+     * The most bytes of pages that range reads may be fetching at once. Even if three replicas each
+     * send this much, the total fits the memory budget for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 

@@ -71,12 +71,12 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // Check isBegun before building the error. Every stream passes here, and building an
-        // exception costs a stack trace.
+        // Check isBegun here, although refuse() checks it too. That avoids building an exception,
+        // with its costly stack trace, for every stream.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
-    /** Fails the stream with this error, unless the stream has begun its batch or has failed. */
+    /** Fails the stream with this error, unless it has already failed or started its one batch. */
     private void refuse(StatusRuntimeException why) {
         if (!isBegun) call.onError(why);
         isBegun = true;

@@ -48,8 +48,8 @@ public record AccountChanges(
         Supplier<Optional<Channel>> otherLeader) {
 
     /**
-     * The longest time that the response to a change of users or roles waits until the other groups
-     * have copied the change from group 1.
+     * After a change of users or roles, the response waits at most this long for all other groups
+     * to copy the change from group 1, the metadata group.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 

@@ -131,8 +131,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * Turns authentication on. The caller need not be signed in, as the state machine refuses this
-     * once authentication is on.
+     * Turns authentication on. The caller need not be signed in. That is safe, because the state
+     * machine refuses this request if authentication is already on.
      */
     @Override
     public void enable(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes, through the log of group 1, the public key that verifies the sign-in tokens that this
- * process issues. Until then, only this member accepts those tokens. Runs on the event loop.
+ * Publishes this process's public key in the log of the metadata group, so that all members can
+ * verify the sign-in tokens that it issues. Until then, only this member accepts those tokens. Runs
+ * on the event loop.
  */
 final class SigningKeyPublisher {
 

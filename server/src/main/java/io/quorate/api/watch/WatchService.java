@@ -27,18 +27,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** Checks watch requests. The watch hub, shared by all watches of a group, sends the changes. */
+/** Validates watch requests. The group's shared {@code WatchHub} then sends the changes. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
 
     /**
-     * Lets the etcd API request a watch's progress notifications. This context key holds a
-     * callback. When the service opens a watch, it passes a task to the callback. Running that task
-     * makes the watch report its progress soon.
+     * Lets the etcd API ask a watch for a progress notification. The etcd API stores a callback
+     * under this context key. When this service opens a watch, it passes the callback a trigger.
+     * Running the trigger makes the watch report its progress soon.
      */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});
 
-    /** Lets etcd's API keep its watch open while this member knows no leader. */
+    /** Whether a watch stays open while this member knows no leader. Set by the etcd API. */
     public static final Context.Key<BooleanSupplier> WAITS_FOR_LEADER =
             Context.keyWithDefault("waits-for-leader", () -> false);
 

@@ -1,5 +1,5 @@
 /**
- * The service for watches. It must not know other services, nor how changes are found. Start
- * reading at {@link io.quorate.api.watch.WatchService}.
+ * The gRPC service for watches. This package must not depend on other services, or on how changes
+ * are found. Start reading at {@link io.quorate.api.watch.WatchService}.
  */
 package io.quorate.api.watch;

@@ -22,7 +22,7 @@ public final class AuditFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
-    /** The queue's limit: about 40,000 lines, or some tenths of a second on a busy node. */
+    /** The queue's limit: about 40,000 lines, which a busy node logs in under a second. */
     private static final int QUEUE_BYTES_MAX = 8 << 20;
 
     private static final int BATCH_BYTES = 256 << 10;

@@ -30,7 +30,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Identifies the caller for the audit log. Called on the event loop. */
     public interface Origin {
 
-        /** Receives each request, since only the request of a sign-in names the caller. */
+        /** Called with each request, because a sign-in names its user only in the request. */
         void requested(Object request);
 
         /** Adds the fields that say who calls, and from where. */

@@ -20,7 +20,7 @@ final class JsonFields {
         void writeTo(JsonGenerator json) throws IOException;
     }
 
-    /** The fields without the braces of their object, so that commas can join them with others. */
+    /** Writes JSON fields without the enclosing braces, so they can be joined with other fields. */
     static String of(Content content) {
         var text = new StringWriter(128);
         try (JsonGenerator json = FACTORY.createGenerator(text)) {

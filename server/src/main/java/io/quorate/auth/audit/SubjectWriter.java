@@ -62,7 +62,7 @@ final class SubjectWriter {
                     "key_name",
                     "fingerprint");
 
-    /** The limit on bytes of names and keys per line. A range of two longest keys fits. */
+    /** The most bytes of names and keys in an audit line. Two keys of maximum size fit. */
     private static final int BYTES_MAX = 32 << 10;
 
     /** The bytes charged per field or list element, so that many empty ones are limited too. */

@@ -24,7 +24,7 @@ public final class CallUsage {
     /** The requests not fully answered, oldest first. Each holds memory until it is. */
     private final Queue<RequestCost> unanswered = new ArrayDeque<>();
 
-    /** How many operations already have a response, among the requests in {@code unanswered}. */
+    /** How many operations of the oldest request in {@code unanswered} already have a response. */
     private long answered;
 
     private long unreadBytes;

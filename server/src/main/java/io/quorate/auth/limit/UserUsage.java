@@ -29,7 +29,7 @@ final class UserUsage {
     private long requestBytes;
     private long responseBytes;
 
-    /** Each budget is the node's total in bytes. This user may use a percentage of each. */
+    /** Both budgets are node-wide totals in bytes. {@code limits} sets this user's percentage. */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();
@@ -86,7 +86,7 @@ final class UserUsage {
         bytes.take(count, nowNanos);
     }
 
-    /** Records a connection. Returns true if it is new and connections are limited. */
+    /** Records a connection and returns true, unless it is known or the user has no limit. */
     boolean connected(InetSocketAddress connection) {
         return limits.connections() > 0 && connections.add(connection);
     }

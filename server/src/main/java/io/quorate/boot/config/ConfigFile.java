@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /**
  * A config file in UTF-8, with one {@code key: value} or {@code key = value} on each line. A {@code
  * #} at the start of a line or after a blank begins a comment. There are no quotes and no sections.
- * Each of the {@code problems} is one line.
+ * {@code problems} has a one-line message for each error found in reading the file.
  */
 record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
 

@@ -109,8 +109,8 @@ public record KvdConfig(
         private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
 
         /**
-         * The consensus settings for one group. Group 1 uses the configured timeouts. Other groups
-         * use whole multiples of them, so that the heartbeats of all groups are sent together.
+         * The consensus settings for one group. The metadata group uses the configured timeouts.
+         * Other groups use whole multiples of them, so that all groups send heartbeats together.
          */
         public Consensus forGroup(GroupId group) {
             if (group.isFirst()) return this;
@@ -163,8 +163,8 @@ public record KvdConfig(
      * The settings for authentication and user limits.
      *
      * @param areRequired whether anonymous callers are refused even while authentication is off
-     * @param rightsStaleMax how long known permissions stay valid while group 1 has no leader;
-     *     empty for no limit
+     * @param rightsStaleMax how long known permissions stay valid while the metadata group, which
+     *     stores them, has no leader; empty for no limit
      * @param passwordRounds the hash iterations for passwords that are set through this node
      * @param areMetricsOpen whether the metrics are public even while authentication is on
      * @param audit the file of the audit log

@@ -40,7 +40,7 @@ final class SettingParsers {
     /** The longest election timeout. With more, the cluster could be leaderless for minutes. */
     static final Duration ELECTION_TIMEOUT_MAX = Duration.ofMinutes(1);
 
-    /** The longest {@code --standby-timeout}, which delays the failover to a standby site. */
+    /** The longest {@code --standby-timeout}. A failover may have to wait out that timeout. */
     static final Duration STANDBY_TIMEOUT_MAX = Duration.ofHours(1);
 
     /**
@@ -67,7 +67,7 @@ final class SettingParsers {
     /** The lowest rate setting, in bytes a second. A slower snapshot would be of no use. */
     static final long RATE_MIN = 64L << 10;
 
-    /** The highest rate setting, in bytes a second: networks are no faster. */
+    /** The highest allowed rate setting, in bytes a second. No network is faster than this. */
     static final long RATE_MAX = 64L << 30;
 
     /**
@@ -117,7 +117,7 @@ final class SettingParsers {
         return members(text, MEMBERS_MAX);
     }
 
-    /** Parses {@code --moved-to}, which may name more members than an initial cluster has. */
+    /** Parses {@code --moved-to}. It allows more members than an initial cluster may have. */
     static SortedMap<NodeId, Address> movedMembers(String text) throws InvalidSettingException {
         return members(text, Members.MEMBERS_MAX);
     }
@@ -363,7 +363,10 @@ final class SettingParsers {
         throw invalid(text, "is not from " + format(min) + " to " + format(max));
     }
 
-    /** Parses the etcd version to report. It may have no suffix, since Patroni must parse it. */
+    /**
+     * Parses the etcd version that this server reports, such as 3.6.7. A suffix is not allowed,
+     * because the etcd client Patroni must parse the version.
+     */
     static String version(String text) throws InvalidSettingException {
         if (text.matches("[0-9]{1,4}\\.[0-9]{1,4}\\.[0-9]{1,4}")) return text;
         throw invalid(text, "is no version such as 3.6.7");

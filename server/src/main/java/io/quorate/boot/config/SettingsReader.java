@@ -256,7 +256,7 @@ final class SettingsReader {
         }
     }
 
-    /** The addresses of this node, and those of the first members. */
+    /** The addresses of this node, and those of the cluster's initial members. */
     private record Network(KvdConfig.Addresses addresses, SortedMap<NodeId, Address> members) {}
 
     private Optional<Network> readNetwork(

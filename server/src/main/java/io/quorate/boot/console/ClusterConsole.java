@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Collects the content of the console from all members that respond, through the public API.
- * Groups, quorum keyspaces and liveness are this node's view.
+ * Collects the web console's data from all members that respond, through the public API. The data
+ * on groups, quorum keyspaces and liveness comes from this node alone.
  */
 public final class ClusterConsole implements Console {
 

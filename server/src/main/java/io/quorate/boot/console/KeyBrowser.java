@@ -62,7 +62,7 @@ final class KeyBrowser {
                                         .before(new ArrayList<>(now.keys())));
     }
 
-    /** Walks back from version to version, as far as the history is kept. */
+    /** Reads a key's earlier versions, newest first, within the retained history. */
     private record HistoryWalk(
             InternalKeyReader keys, String keyspace, Bytes key, Found now, long startNanos) {
 

@@ -6,8 +6,8 @@ public enum ExitCode {
     USAGE(2, "the settings are wrong; kvd changed nothing"),
     HALTED(3, "stopped on a broken invariant or a failed disk; the log says which"),
     /**
-     * Memory outside the heap ran out. (If the heap is full, the JVM exits by itself, with 1.) The
-     * data on the disk is intact.
+     * Off-heap memory ran out. The data on the disk is intact. A full heap does not give this exit
+     * code: the JVM then exits by itself, with exit code 1.
      */
     OUT_OF_MEMORY(4, "ran out of memory; you can start it again");
 

@@ -30,10 +30,10 @@ final class LogQueue {
     }
 
     /**
-     * Starts the thread, which ends with the process.
+     * Creates a queue and starts its writer thread, which ends with the process.
      *
-     * @param bytesMax the limit on waiting lines; a single one may be longer
-     * @param gapLine makes the line that stands for a number of dropped ones
+     * @param bytesMax the most bytes of queued lines; a single line may be longer
+     * @param gapLine makes the log line that reports how many lines were dropped
      */
     static LogQueue start(OutputStream out, int bytesMax, LongFunction<byte[]> gapLine) {
         var queue = new LogQueue(out, bytesMax, gapLine);

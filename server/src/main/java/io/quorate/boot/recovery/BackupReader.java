@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class BackupReader implements AutoCloseable {
 
-    /** The file is missing, corrupt or no snapshot. The message is one line for the operator. */
+    /** The file is missing, corrupt or not a snapshot. The message is one line for operators. */
     static final class InvalidBackupException extends IOException {
 
         private static final long serialVersionUID = 1L;

@@ -121,7 +121,8 @@ final class BackupRestorer {
 
     /**
      * Identifies a restored cluster's initial state: a hash of the snapshot and this release's
-     * restore rules. So nodes that restore the same file differently refuse to form a cluster.
+     * restore rules. If two releases restore the same file differently, their nodes get different
+     * ids and refuse to form a cluster.
      */
     private static Bytes restoreId(Bytes snapshot) {
         var hash = new ContentHash();
@@ -220,8 +221,8 @@ final class BackupRestorer {
     }
 
     /**
-     * Deletes a keyspace that the restored group 1 lists but the backup lacks. Such a keyspace was
-     * deleted while the backup ran, after group 1's snapshot was taken.
+     * Deletes a keyspace that the restored metadata group lists but the backup lacks. Such a
+     * keyspace was deleted while the backup ran, after the metadata group's snapshot was taken.
      */
     private static void delete(
             KeyspaceLocation location, KeyValueMachine first, StateDirectories directories)

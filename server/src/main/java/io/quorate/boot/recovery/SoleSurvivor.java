@@ -87,7 +87,7 @@ public final class SoleSurvivor {
         return new StartupException("there is no data in " + dataDir);
     }
 
-    /** Runs the recovery. Idempotent: groups where the node is already alone stay unchanged. */
+    /** Runs the recovery. Idempotent: skips groups already reduced to this one member. */
     private static String recover(KvdConfig config, NodeStorage storage)
             throws IOException, JournalCorruptException, StartupException {
         NodeId self = config.id();
@@ -158,13 +158,13 @@ public final class SoleSurvivor {
     }
 
     /**
-     * The new membership of every group, with this node alone.
+     * The new membership of every group, in which this node is the only member.
      *
      * @param first the log of group 1, the metadata group
-     * @param stateEpoch the epoch (restore generation) in group 1's state, which a restore may have
-     *     raised
-     * @param promotion what the node knows of a standby site's promotion, which some groups may
-     *     have begun
+     * @param stateEpoch the epoch (count of restores and failovers) in group 1's state. After a
+     *     restore, it may be higher than the epoch in the log
+     * @param promotion this node's record of a standby site's promotion. Some groups may have begun
+     *     that promotion already
      */
     static Members soleMember(
             NodeId self, GroupLog first, long stateEpoch, PromotionState promotion)

@@ -45,7 +45,7 @@ public record FileDescriptorBudget(long limit) {
         return share(limit / HTTP_DIVISOR, HTTP_CONNECTIONS_MAX);
     }
 
-    /** How many files all stores together may keep open, given their number. */
+    /** The total limit on open files for this many stores. */
     public int storeFiles(int stores) {
         long needed = Math.min((long) stores * RocksLimits.STORE_FILES_USUAL, storeFilesMax());
         return share(Math.max(limit / STORE_DIVISOR, needed), STORE_FILES_MAX);
@@ -56,7 +56,7 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The most stores (one per group) that file descriptors allow when a group is created. */
+    /** The file descriptors allow new groups only up to this many stores, one store per group. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);

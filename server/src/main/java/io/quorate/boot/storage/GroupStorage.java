@@ -66,13 +66,13 @@ public record GroupStorage<S>(
             Loaded<S> load(Store live) throws IOException;
         }
 
-        /** Opens group 1, whose stores are in the directory at this path. */
+        /** Opens the metadata group (group 1), whose stores are in the directory at this path. */
         GroupStorage<KeyValueMachine> first(Path path) throws IOException, JournalCorruptException {
             Loader<KeyValueMachine> loader = live -> load(live, config.firstMembers());
             return open(GroupId.FIRST, path, StateKind.KEY_VALUE, loader);
         }
 
-        /** Opens a consensus group besides group 1. Creates the initial state if it is missing. */
+        /** Opens any consensus group except group 1. Creates its initial state if missing. */
         public GroupStorage<KeyValueMachine> group(
                 KeyspaceLocation location, Route.InGroup route, long epoch)
                 throws IOException, JournalCorruptException {
@@ -107,7 +107,7 @@ public record GroupStorage<S>(
                 throws IOException, JournalCorruptException {
             var stores = new RocksStores(path, budgets.stores(), listener);
             FileStateDisk disk = FileStateDisk.open(path);
-            // The process that created the directory may have crashed before its fsync.
+            // Fsync the parent: the process that created this directory may have crashed first.
             if (!group.isFirst()) FileDisk.fsync(path.toAbsolutePath().getParent());
             StateDirectories directories = StateDirectories.open(disk, stores, kind);
             try (var guard = new CloseGuard(directories::close)) {

@@ -37,7 +37,7 @@ public record IdentityFile(
     /** The original data directory format, with a single Raft group. Every release can read it. */
     private static final int FIRST_FORMAT = 1;
 
-    /** The format of a directory with Paxos, several groups or zones. Older releases refuse it. */
+    /** The data directory format for Paxos, multiple groups or zones. Older releases refuse it. */
     static final int FORMAT_WITH_GROUPS = 2;
 
     /** The newest format that this release reads. */
@@ -83,8 +83,9 @@ public record IdentityFile(
     }
 
     /**
-     * The data directory's format number for a cluster version. It rises with each version after
-     * {@code WITH_SITES}, so that an older release refuses data that it cannot decode.
+     * The data directory's format number for a cluster version. Each cluster version after {@code
+     * WITH_SITES} gets a higher number, so that an older release refuses data that it cannot
+     * decode.
      */
     static int formatOf(int clusterVersion) {
         return clusterVersion <= ClusterVersion.WITH_SITES

@@ -11,8 +11,8 @@ import io.quorate.replica.watch.WatchLimits;
 import java.util.stream.IntStream;
 
 /**
- * Divides a node's memory into budgets. All memory that grows with groups or rings comes from one
- * of them, and is counted in the totals here.
+ * Divides a node's memory into budgets. Any memory use that grows with the number of groups or
+ * rings must come from one of these budgets, and be counted in this record's totals.
  *
  * @param heapLimit the heap size, in bytes
  * @param directLimit the direct (off-heap) memory size, in bytes
@@ -21,7 +21,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
 
     private static final long MIB = 1 << 20;
 
-    /** The usable part of the default 384 MiB heap. Smaller heaps scale the fixed budgets down. */
+    /** The usable part of the default 384 MiB heap. With less heap, budgets shrink to match. */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
     /** The heap reserved for a node without groups or cache. Its measured use is 12 MiB. */
@@ -65,8 +65,9 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     }
 
     /**
-     * The node's memory budget for unapplied log entries. With the default heap, the budget exceeds
-     * the limit for one group. So a group with a stalled store cannot use up the whole budget.
+     * The memory budget for the unapplied log entries of all groups on this node. With the default
+     * heap it is larger than the per-group limit, so one group with a stalled store cannot use it
+     * up.
      */
     long unappliedBytes() {
         return scaled(72 * MIB);
@@ -139,7 +140,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 .allMatch(rings -> heapBytes(stores - rings, rings) <= heapLimit);
     }
 
-    /** How many groups and rings fit into direct memory, with one snapshot chunk for each. */
+    /** How many stores fit into direct memory, if each needs one snapshot chunk. */
     int storesInDirectMemory() {
         long chunks = directLimit / CHUNKS_DIVISOR / SnapshotLimits.defaults().chunkBytes();
         return Math.clamp(chunks, 1, Integer.MAX_VALUE);

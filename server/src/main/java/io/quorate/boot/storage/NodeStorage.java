@@ -26,13 +26,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A node's opened and checked data directory, journal, and the store of group 1.
+ * A node's storage, opened and checked: its data directory, its journal, and the store of group 1
+ * (the metadata group).
  *
  * @param binding which journal belongs to the data directory, as read at startup
- * @param roster the groups and rings that this node must hold, as read at startup
- * @param promotion the node's Paxos state for site promotions, as read at startup
- * @param log reads each group's log, after applying any pending promotion; valid only until the
- *     journal's thread starts
+ * @param roster the consensus groups and quorum keyspaces to host, as read at startup
+ * @param promotion the node's Paxos state for promoting a standby site, as read at startup
+ * @param log reads each group's log, after applying any pending site promotion to it; valid only
+ *     until the journal's thread starts
  * @param first the data of group 1
  */
 public record NodeStorage(

@@ -52,7 +52,7 @@ public record RosterFile(Directory directory, long epoch) {
         FileStateDisk.open(dataDir.resolve(GROUPS));
     }
 
-    /** Throws if the roster is corrupt, or older than the groups on the disk. */
+    /** Reads the file. Throws if it is corrupt, or if the disk has a group newer than the file. */
     static RosterFile read(Path dataDir) throws IOException {
         RosterFile roster =
                 ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir))

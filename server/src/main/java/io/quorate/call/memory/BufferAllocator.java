@@ -80,7 +80,7 @@ final class BufferAllocator extends PooledByteBufAllocator {
         return bytes <= FRAME_HEADER_BYTES_MAX ? onHeap(bytes) : super.buffer(bytes);
     }
 
-    /** Allocates a buffer for a message; gRPC calls this overload for those. */
+    /** Allocates a buffer for a gRPC message. This is the overload that gRPC calls for messages. */
     @Override
     public ByteBuf buffer(int bytes, int bytesMax) {
         boolean isSmall = bytesMax <= ResponseBudget.SMALL_BYTES_MAX;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param calls the number of open calls
  * @param callsMax the limit on open calls, because even an idle one costs some KiB
  * @param streams the budget of open pipelines; each group takes a share
- * @param reads the open views
+ * @param reads counts the store views and sorted ranges that long reads keep open
  * @param requests the budget for requests that have arrived
  * @param unauthenticatedCalls the number of open calls that are not yet authenticated
  * @param unauthenticatedRequests the separate budget for their requests

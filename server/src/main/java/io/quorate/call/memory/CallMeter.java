@@ -62,7 +62,7 @@ public final class CallMeter extends ServerStreamTracer {
         };
     }
 
-    /** A factory for the peer port: meters forwarded calls, but not the members' own messages. */
+    /** Creates meters for the peer port. They count forwarded client calls, not peer messages. */
     public static Factory ofForwarded(CallMemory memory, Executor loop) {
         Factory counting = factory(memory, loop);
         return new Factory() {
@@ -104,7 +104,10 @@ public final class CallMeter extends ServerStreamTracer {
         onMalformed.accept(why);
     }
 
-    /** Moves the call to the unauthenticated callers' budgets, or back. Call on the event loop. */
+    /**
+     * Charges this call to the budgets for unauthenticated callers if {@code is} is true, and to
+     * the normal budget otherwise. Call on the event loop.
+     */
     public void setUnauthenticated(boolean is) {
         if (is == isUnauthenticated || isClosed) return;
         budget().release(held.get());
@@ -161,7 +164,7 @@ public final class CallMeter extends ServerStreamTracer {
         return wire + parsedBytes + operations * OPERATION_BYTES;
     }
 
-    /** Whether a request was dropped unparsed. The call must then skip it and all later ones. */
+    /** Whether a request was dropped without parsing. If so, the call must skip later ones too. */
     boolean hasDropped() {
         return hasDropped;
     }

@@ -24,7 +24,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
      */
     private static final long CHECK_NANOS = 20_000_000;
 
-    /** No stream is ended while all streams together buffer at most this many unread bytes. */
+    /** While all streams together buffer at most this many unread bytes, none is aborted. */
     private static final long HARMLESS_BYTES = 16 << 20;
 
     private final List<ConnectionTracker> ports;
@@ -44,7 +44,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
         this.budget = budget;
     }
 
-    /** Checks the buffers after reads, since a frequent timer would keep waking an idle node. */
+    /** Checks the buffers after socket reads. A timer instead would keep waking an idle node. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.fireChannelReadComplete();

@@ -25,8 +25,8 @@ import java.util.List;
 public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
 
     /**
-     * A call's only request is parsed without estimating its memory if it has at most this many
-     * bytes. The limit on open calls already reserves enough memory for so small a request.
+     * The size up to which the request of a single-request call is parsed without estimating its
+     * memory. The limit on open calls already reserves enough memory for so small a request.
      */
     private static final int UNSCANNED_BYTES_MAX = 64;
 

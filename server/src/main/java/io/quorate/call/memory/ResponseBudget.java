@@ -76,7 +76,7 @@ public final class ResponseBudget {
         return pending.get() + inBuffers.getAsLong();
     }
 
-    /** Whether the connections' buffers are well over budget, as when unread requests pile up. */
+    /** Whether connection buffers are well over budget. Unread requests can cause that. */
     boolean isUnderPressure() {
         return inBuffers.getAsLong() > PRESSURE_FACTOR * bytesMax;
     }
@@ -123,7 +123,7 @@ public final class ResponseBudget {
         tickTimer.execute(this::tick);
     }
 
-    /** Runs the tasks that have waited longest, as far as the budget allows. */
+    /** Runs waiting tasks, oldest first, as long as the budget has room for their responses. */
     public void tick() {
         synchronized (waiting) {
             isTickScheduled = false;

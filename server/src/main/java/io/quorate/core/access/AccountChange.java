@@ -4,7 +4,7 @@ import io.quorate.core.Bytes;
 
 import java.util.List;
 
-/** A change of users or roles. A password's hash is empty where there is no password. */
+/** A change of users or roles. An empty password hash means that no password is given. */
 public sealed interface AccountChange {
 
     /**
@@ -49,7 +49,7 @@ public sealed interface AccountChange {
     /** Stores the public key that verifies a member's tokens. Creates no new revision. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /** Whether this change enables authentication. Until then, all other changes are refused. */
+    /** Whether this change enables authentication. While that is off, other changes are refused. */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

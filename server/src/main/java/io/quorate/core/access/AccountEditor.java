@@ -149,8 +149,8 @@ public final class AccountEditor {
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        // Remove the root role from the anonymous user. That user has the role while an etcd client
-        // sets up users, and such a setup may never have been finished.
+        // Take the root role away from the anonymous user. It may be left over from an etcd
+        // client's unfinished setup of users, during which anonymous callers have that role.
         anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
         users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));

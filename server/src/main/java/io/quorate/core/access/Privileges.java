@@ -121,7 +121,7 @@ public final class Privileges {
         return byOldRule.get();
     }
 
-    /** Whether the user may use the lock that a key, of the form NAME/LEASE, belongs to. */
+    /** Whether the user may use the lock that this key belongs to. Lock keys are NAME/LEASE. */
     public boolean coversLockOf(int keyspace, Bytes key) {
         int slash = key.size() - 1;
         while (slash > 0 && key.at(slash) != '/') slash--;

@@ -26,7 +26,7 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this range ends at the last write id that one run of a replica can issue. */
+        /** Whether this range ends at the last write id a replica can issue until it restarts. */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
@@ -217,9 +217,9 @@ public final class DotSet {
     }
 
     /**
-     * Rounds each range's start to the first write id of an incarnation (one run of a replica's
-     * process). Rounds down if {@code ahead} is 0. Rounds up if {@code ahead} is the number of ids
-     * per incarnation minus 1.
+     * Moves each range's start to the first write id of an incarnation (one run of a replica's
+     * process). It adds {@code ahead} to the start, and then rounds down. So 0 rounds down, and
+     * {@code Dot.PER_INCARNATION - 1} rounds up.
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

@@ -85,7 +85,7 @@ public record Ring(
         }
     }
 
-    /** Creates a ring with its original N, R, W and placement, before any change by an operator. */
+    /** Creates a ring whose N, R, W and placement no operator has ever changed. */
     public Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
@@ -182,8 +182,8 @@ public record Ring(
      * The ring (replica set) after a restore from backup. All old replica slots are marked GONE,
      * and the members will take new slots. An unfinished change of N, R or W takes effect at once,
      * unless it would raise N. The secret that signs causal contexts changes, so old contexts are
-     * rejected. A context issued after the backup could name write ids that the new replicas will
-     * use.
+     * rejected. This is needed because a context issued after the backup could name write ids that
+     * the new replicas will use again.
      */
     public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
@@ -237,8 +237,8 @@ public record Ring(
     }
 
     /**
-     * Whether the replica set is settled: it needs no change to fit the cluster's given voters, and
-     * no replica is joining or leaving.
+     * Whether the replica set is stable: it needs no change if the cluster's voters are {@code
+     * members}, and no replica is joining or leaving.
      */
     public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
@@ -255,8 +255,9 @@ public record Ring(
     }
 
     /**
-     * How many replicas must be up to guarantee both the read and the write quorum. Replicas that
-     * are being added or retired count toward W, but not toward R.
+     * How many replicas must be up to guarantee both the read and the write quorum. A replica that
+     * is being added or retired counts toward W but not toward R, so reads need R plus the number
+     * of such replicas.
      */
     public int replicasNeeded() {
         return Math.max(settings.r() + replicas().size() - readers().size(), settings.w());
@@ -307,7 +308,7 @@ public record Ring(
         return OptionalInt.empty();
     }
 
-    /** Formats a dot (write id) for people, as in {@code n1.10r5k2:42}. */
+    /** Formats a write id as replica.incarnation:counter, such as {@code n1.10r5k2:42}. */
     public String name(Dot dot) {
         if (dot.seat() >= seats.size()) return dot.toString();
         return dot.format(seats.get(dot.seat()).node.name());

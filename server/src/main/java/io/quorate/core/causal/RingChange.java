@@ -1,8 +1,8 @@
 package io.quorate.core.causal;
 
 /**
- * A change of a ring's membership. A replica proposes it to group 1, which stores all rings in the
- * keyspace directory. A change that is late or repeated has no effect.
+ * A change to a quorum keyspace's replica set. A replica proposes it to the metadata group, which
+ * stores all replica sets in the keyspace directory. A late or repeated change has no effect.
  */
 public sealed interface RingChange {
 
@@ -24,8 +24,8 @@ public sealed interface RingChange {
 
     /**
      * Starts the next step of a multi-step change of the ring's quorums or replicas. It is proposed
-     * once every replica has this ring version, and all writes made under earlier versions. Exists
-     * since cluster version 7.
+     * once every replica has both ring version {@code version} and all writes made under earlier
+     * ring versions. Exists since cluster version 7.
      */
     record Advance(long version) implements RingChange {}
 }

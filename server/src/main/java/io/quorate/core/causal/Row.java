@@ -31,7 +31,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return new Row(List.of(write), seen.with(write.dot()));
     }
 
-    /** Merges two rows ("sync" in the paper). Drops each value that the other row has replaced. */
+    /** Merges two rows, dropping each value that either has replaced ("sync" in Gonçalves 2015). */
     public Row merge(Row other) {
         List<Sibling> kept = new ArrayList<>(siblings.size() + other.siblings.size());
         int here = 0;

@@ -5,7 +5,7 @@ import io.quorate.core.store.RowWriter;
 
 import java.util.Optional;
 
-/** Encodes rows and sets of dots for the store, messages and contexts. */
+/** Encodes rows and sets of write ids (dots), for the store, messages and causal contexts. */
 public final class RowCodec {
 
     /** The most ranges in a decoded set of write ids. Real sets have about one per replica. */
@@ -20,7 +20,7 @@ public final class RowCodec {
     private static final int DELETE = 0;
     private static final int VALUE = 1;
 
-    /** The kind of a sibling whose value has an expiry time. Since cluster version 7. */
+    /** The type tag of a sibling whose value expires. Used since cluster version 7. */
     private static final int EXPIRING_VALUE = 2;
 
     private RowCodec() {}

@@ -36,7 +36,7 @@ public final class ClockOffsets {
     /** Detecting a wrong clock takes this many clocks. Of two, nobody can tell which is wrong. */
     private static final int CLOCKS_MIN = 3;
 
-    /** Clock drift is assumed to be at most 1 microsecond in this many: twice NTP's slew limit. */
+    /** Clocks are assumed to drift by at most 1 part in 1,000, which is twice NTP's slew limit. */
     static final long MICROS_PER_DRIFT = 1_000;
 
     /** The latest accepted time, about the year 11,000, so that sums cannot overflow. */

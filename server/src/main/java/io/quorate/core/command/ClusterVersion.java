@@ -23,7 +23,7 @@ public final class ClusterVersion {
     /** The version that added the keyspace directory, and groups other than group 1. */
     public static final int WITH_GROUPS = 3;
 
-    /** The version whose members respond to the probes of the failure detector. */
+    /** The first cluster version in which members answer the failure detector's probes. */
     public static final int WITH_PROBES = 3;
 
     /** The version that added the operator commands that repair groups and rings. */
@@ -41,10 +41,10 @@ public final class ClusterVersion {
     /** The version that added TTLs, counters, sets, limits and alterations to quorum keyspaces. */
     public static final int WITH_RING_TYPES = 7;
 
-    /** The version that brought sites, their switchover and promotion, and relays. */
+    /** The version that added sites (data centers), site failover, and message relays for them. */
     public static final int WITH_SITES = 8;
 
-    /** The version from which one user cannot use up all leases or client registrations. */
+    /** The first cluster version in which no user can use up all leases or client registrations. */
     public static final int WITH_RESERVES = 9;
 
     /** The version that brought {@link Command.SkipRevisions}. */
@@ -64,9 +64,9 @@ public final class ClusterVersion {
     public static final int NEWEST = WITH_RESERVES;
 
     /**
-     * The versions of the rules for applying a command. All replicas must apply a command by the
-     * same rules. The leader selects the rules of version 2 for a command by setting a flag in it.
-     * The rules of version 9 apply to every entry after the cluster version is raised to 9.
+     * The rules for applying a command, named after the cluster version that introduced them. All
+     * replicas must apply a command by the same rules. Version 2's rules apply if the leader set a
+     * flag in the command. Version 9's rules apply to all entries after the upgrade to version 9.
      */
     public enum ApplyRules {
         OF_VERSION_1,

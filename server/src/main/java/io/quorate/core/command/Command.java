@@ -67,13 +67,14 @@ public sealed interface Command {
         }
     }
 
-    /** Removes a range too large for a {@link Delete} as one change. Since cluster version 5. */
+    /** Atomically deletes a range too large for a {@link Delete}. Since cluster version 5. */
     record BulkDelete(Keys.Range keys) implements Command {}
 
     /**
-     * Executes {@code success} if all compares hold in the earlier state, else {@code failure}. The
-     * list runs atomically: all operations or, if the command is refused, none. Each operation sees
-     * the effects of the earlier ones. All changes get the same revision.
+     * A transaction: runs the {@code success} operations if all compares hold beforehand, or else
+     * the {@code failure} operations. They run atomically: all of them or, if the command is
+     * refused, none. Each operation sees the effects of the earlier ones. All changes get the same
+     * revision.
      */
     record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
             implements Change {}
@@ -141,8 +142,8 @@ public sealed interface Command {
      * Registers a client whose changes take effect exactly once (Ongaro's thesis, section 6.3). The
      * client's id is the index of this entry, so it is unique.
      *
-     * @param ttlNanos how long the table keeps the client after its last command, in log time; at
-     *     least 1
+     * @param ttlNanos how long the registration lasts after the client's last command, by the
+     *     replicated clock; at least 1
      */
     record RegisterClient(long ttlNanos, Order order) implements Command {}
 
@@ -162,9 +163,9 @@ public sealed interface Command {
     /**
      * A client's change, which takes effect once, even if the log contains it several times.
      *
-     * @param sequence the change's own number among the client's, from 1
-     * @param lowestUnanswered the client has received the responses to all changes below this
-     *     sequence; at most {@code sequence}
+     * @param sequence the number of this change; each client numbers its changes from 1
+     * @param lowestUnanswered the client has received the responses to all changes with a lower
+     *     number than this; at most {@code sequence}
      * @param change a {@link Write} in its encoded form
      */
     record Once(long client, long sequence, long lowestUnanswered, Bytes change)
@@ -174,7 +175,7 @@ public sealed interface Command {
      * Grants a lease. When it ends, the keys attached to it are removed.
      *
      * @param lease the lease's id; 0 to use the index of this entry
-     * @param ttlNanos the lease's time to live, in log time; at least 1
+     * @param ttlNanos the lease's time to live, by the group's replicated clock; at least 1
      */
     record GrantLease(long lease, long ttlNanos) implements Command {}
 
@@ -204,13 +205,13 @@ public sealed interface Command {
     record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
             implements Command {}
 
-    /** Creates a keyspace that lives outside group 1. Exists since cluster version 3. */
+    /** Creates a keyspace with its own consensus group or replica set. Since cluster version 3. */
     record CreateRoutedKeyspace(CreateKeyspace keyspace, Route route) implements Command {}
 
     /** Changes the replica set (ring) of a quorum keyspace. A stale change has no effect. */
     record ChangeRing(GroupId ring, RingChange change) implements Internal {}
 
-    /** Records the zones of all members in the directory. Exists since cluster version 3. */
+    /** Records each member's zone, for placing replicas. Exists since cluster version 3. */
     record SetZones(Zones zones) implements Internal {}
 
     /** Records a new assignment of members to sites. Exists since cluster version 8. */
@@ -228,8 +229,8 @@ public sealed interface Command {
     record DeleteKeyspace(int keyspace) implements Command {}
 
     /**
-     * Advances log time, the group's replicated clock, unless it is already later. {@code nanos} is
-     * the time since the group began, without the periods that had no leader.
+     * Advances the group's replicated clock to {@code nanos}; the clock never moves back. It counts
+     * the time since the group was created, except for the periods without a leader.
      */
     record Clock(long nanos) implements Internal {}
 

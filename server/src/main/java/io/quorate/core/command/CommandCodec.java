@@ -31,7 +31,7 @@ public final class CommandCodec {
 
     private static final int FORMAT = 1;
 
-    /** The lowest command kind here. Lower numbers belong to {@link OperationCodec}. */
+    /** The lowest command type code in this codec. Lower codes belong to {@link OperationCodec}. */
     private static final int CLOCK = 16;
 
     private static final int REGISTER_CLIENT = 17;
@@ -76,19 +76,19 @@ public final class CommandCodec {
     /** A flag of a registration: the client's writes take effect in the order of arrival. */
     private static final int UNORDERED = 1;
 
-    /** Flags of a keyspace alteration: which limits it contains. */
+    /** Bit flags that say which limits an encoded command to alter a keyspace contains. */
     private static final int KEYS_MAX = 1;
 
     private static final int BYTES_MAX = 2;
     private static final int VALUE_BYTES_MAX = 4;
 
     /**
-     * A flag of a command that wraps another with its user's identity: the inner command depends on
-     * the clock that the log replicates.
+     * A flag of the wrapper command {@code By}, which adds the user's identity to a command. The
+     * flag says that the wrapped command depends on the replicated clock.
      */
     private static final int TIMED = 1;
 
-    /** A command flag: a member built this command for a user, to join, update or leave a lock. */
+    /** Flags a command that a member built for a user, to add, change or remove a lock entry. */
     private static final int FOR_LOCK = 2;
 
     /** The flag that marks a user's command as a bulk delete. */
@@ -383,7 +383,7 @@ public final class CommandCodec {
         return kind > CLOCK && kind < BULK_DELETE && !isToARevision && !isInternal;
     }
 
-    /** The most keys with a time to live that an encoded command may put. */
+    /** An upper bound on how many keys with a time to live this encoded command puts. */
     public static int ttlPuts(Bytes command) {
         if (!dependsOnTime(command)) return 0;
         return switch (decode(command).withoutUser()) {
@@ -413,7 +413,10 @@ public final class CommandCodec {
                         || (command.at(1) == BY && (command.at(FLAGS_AT) & IN_BULK) != 0));
     }
 
-    /** Whether an encoded command is a {@link Command.SkipRevisions}, with or without a user. */
+    /**
+     * Whether an encoded command is a {@link Command.SkipRevisions}, even one wrapped with the user
+     * who sent it.
+     */
     public static boolean skipsRevisions(Bytes command) {
         if (command.size() <= FLAGS_AT) return false;
         if (command.at(1) != BY) return command.at(1) == SKIP_REVISIONS;
@@ -446,7 +449,7 @@ public final class CommandCodec {
         return isAcrossGroups(command) && !takesLocks(command);
     }
 
-    /** Whether another group waits for this encoded command before its next transaction step. */
+    /** Whether this encoded command is a two-phase commit step that other groups wait for. */
     public static boolean isAwaitedByOtherGroups(Bytes command) {
         return isAcrossGroups(command) && command.at(1) <= TxnCodec.FINISH;
     }

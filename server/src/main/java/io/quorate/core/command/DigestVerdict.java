@@ -25,7 +25,7 @@ public sealed interface DigestVerdict {
 
     /**
      * The members' states differ, and no majority has the same state, so nobody can tell which is
-     * right. The states may have differed ever since the last check that every member reported to.
+     * right. The divergence may date back to the last check in which all members sent a digest.
      */
     record Diverged() implements DigestVerdict {}
 

@@ -57,7 +57,7 @@ public final class Limits {
     /** How many groups a transaction may have parts in. */
     public static final int TXN_GROUPS_MAX = 16;
 
-    /** The most keys that a log entry may read by range. Changing this makes replicas diverge. */
+    /** The most keys that one log entry's ranges may read. A new limit makes replicas diverge. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
@@ -118,8 +118,8 @@ public final class Limits {
     public static final int LEASES_MAX = 100_000;
 
     /**
-     * Extra room beyond the normal limits on leases and on registered clients: this many of each.
-     * Only users who own few may use it. Changing the number would make replicas diverge.
+     * How many leases, and how many registered clients, are allowed beyond the normal limits. Only
+     * users who own few of them may use this reserve. Changing it would make replicas diverge.
      */
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
@@ -154,7 +154,7 @@ public final class Limits {
      */
     public static final int UNANSWERED_MAX = 1_024;
 
-    /** The largest outcome that is cached, in its encoded form, in bytes. */
+    /** The largest encoded result that is cached for retries of an exactly-once write, in bytes. */
     public static final int OUTCOME_BYTES_MAX = 64 << 10;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;

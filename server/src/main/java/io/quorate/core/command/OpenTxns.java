@@ -27,7 +27,7 @@ public record OpenTxns(long through, SortedSet<Long> open) {
         return number <= through && !open.contains(number);
     }
 
-    /** Merges two sets, in any order. A transaction closed in either set stays closed. */
+    /** Merges two sets; their order does not matter. A transaction closed in either is closed. */
     public OpenTxns merge(OpenTxns other) {
         var left = new TreeSet<>(open);
         left.addAll(other.open);

@@ -38,7 +38,7 @@ final class OperationCodec {
      */
     private static final int TTL = 8;
 
-    /** A flag of reads: the fields start with a sort order and a filter. */
+    /** On a read, this flag means that the encoded fields start with a sort order and a filter. */
     private static final int SELECTED = 4;
 
     /** What a read can return. The low bits of a read's flags are an index into this list. */
@@ -107,7 +107,7 @@ final class OperationCodec {
         return puts;
     }
 
-    /** Whether a command of this kind can concern ranges of keys. */
+    /** Whether a command of this kind can contain a key range: a range delete or a transaction. */
     static boolean hasRanges(int kind) {
         return kind == DELETE_RANGE || kind == TXN;
     }

@@ -64,7 +64,7 @@ public sealed interface Rejection {
     /** A write arrived out of order: the client's write number {@code next} must come first. */
     record SequenceSkipped(long next) implements Rejection {}
 
-    /** The client already used this sequence for another change. */
+    /** The client already used this sequence number for a different write. */
     record SequenceReused(long sequence) implements Rejection {}
 
     /**
@@ -82,8 +82,8 @@ public sealed interface Rejection {
     record TooManyClients(int max) implements Rejection {}
 
     /**
-     * A rejection about users or permissions. It is not cached, so a retry is checked again. It is
-     * cached only if a participant in two-phase commit gave it as its vote.
+     * A rejection about users or permissions. Normally it is not cached, so a retry is checked
+     * again. The exception is a rejection that a participant in two-phase commit gave as its vote.
      */
     sealed interface OfUsers extends Rejection {}
 

@@ -54,7 +54,7 @@ public final class RequiredPermissions {
         };
     }
 
-    /** Whether the caller counts as signed in. The anonymous user does if it has any right. */
+    /** Whether the caller counts as signed in. An anonymous caller with any permission counts. */
     public static boolean isSignedIn(Privileges of) {
         return !of.user().caller().isAnonymous() || of.hasAnyRight();
     }

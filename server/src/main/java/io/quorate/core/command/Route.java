@@ -11,7 +11,7 @@ import io.quorate.core.store.RowWriter;
 
 import java.util.Optional;
 
-/** How the members replicate a keyspace that does not live in group 1. */
+/** How a keyspace outside the metadata group is replicated: by its own group, or by quorums. */
 public sealed interface Route {
 
     /**
@@ -25,9 +25,9 @@ public sealed interface Route {
         private static final int KIND = 1;
 
         /**
-         * The initial members with which a node starts this group. Empty if the node is not among
-         * them, and so must wait to be added. If this group lists no initial members, uses {@code
-         * ofCluster}, the node's view of the cluster's initial members.
+         * The initial members with which a node starts this group. They are the group's {@code
+         * founders} or, if it has none, the cluster's initial members as the node knows them
+         * ({@code ofCluster}). Empty if the node is not among them, and so must wait to be added.
          */
         public Members firstMembers(NodeId node, Members ofCluster) {
             Members first = founders.isEmpty() ? ofCluster : founders;

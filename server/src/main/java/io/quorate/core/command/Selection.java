@@ -62,7 +62,7 @@ public record Selection(
         }
     }
 
-    /** The direction of a sort. The log stores ordinals, so keep the order. */
+    /** The direction of a sort. The log stores ordinals, so never reorder the constants. */
     public enum Direction {
         ASCENDING,
         DESCENDING

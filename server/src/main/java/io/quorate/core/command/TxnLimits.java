@@ -45,8 +45,9 @@ final class TxnLimits {
     }
 
     /**
-     * Why a transaction cannot be one group's part of a two-phase commit; empty if it can. Leases
-     * are banned: one may expire after the group has voted yes, and that vote must stay valid.
+     * Why a transaction cannot be one group's part of a two-phase commit; empty if it can. Puts
+     * with leases are banned: a lease could expire after the group's yes vote, which must stay
+     * valid.
      */
     private static Optional<String> whyNoPart(Command.Txn txn) {
         if (!txn.failure().isEmpty())

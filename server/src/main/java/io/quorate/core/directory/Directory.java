@@ -28,7 +28,10 @@ import java.util.function.UnaryOperator;
 public record Directory(
         long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
 
-    /** The most groups plus quorum keyspaces: as many as fit the default memory and file limits. */
+    /**
+     * The limit on consensus groups and quorum keyspaces together. This many fit within the default
+     * limits on memory and open files.
+     */
     public static final int LOCATIONS_MAX = 100;
 
     /**
@@ -70,7 +73,7 @@ public record Directory(
         return locations.size() >= LOCATIONS_MAX || last.value() == Integer.MAX_VALUE;
     }
 
-    /** This directory with one more location, which gets the next group number. */
+    /** A copy of this directory with one more keyspace, which gets the next group number. */
     public Directory with(Keyspace keyspace, Route route) {
         var location = new KeyspaceLocation(new GroupId(last.value() + 1), keyspace, route);
         var all = new ArrayList<>(locations);
@@ -110,7 +113,7 @@ public record Directory(
         return next.equals(locations) ? this : new Directory(version + 1, last, next, zones, sites);
     }
 
-    /** This directory with other zones. No keyspace moves as a result. */
+    /** A copy with a new assignment of members to zones. No keyspace moves as a result. */
     public Directory withZones(Zones others) {
         return others.equals(zones)
                 ? this
@@ -131,17 +134,17 @@ public record Directory(
      * The epoch in which a group was created. Members that join later must start the group in that
      * epoch too. The epoch is a number that rises at each restore or disaster failover.
      *
-     * @param epoch group 1's epoch at the time when this directory was read
+     * @param epoch the metadata group's epoch when this directory was read
      */
     public long firstEpoch(Route.InGroup route, long epoch) {
         return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));
     }
 
     /**
-     * The directory after a site promotion, or after recovery from a lost majority ({@code
-     * --sole-survivor}).
+     * The keyspace directory after a standby site is promoted, or after recovery from a lost
+     * majority ({@code --sole-survivor}).
      *
-     * @param epoch the epoch that ends
+     * @param epoch the cluster's epoch before that promotion or recovery
      */
     public Directory inNextEpoch(Members members, long epoch) {
         Sites promoted = sites.promoted(members.ids(), epoch);
@@ -150,8 +153,8 @@ public record Directory(
 
     /**
      * A copy in which lost quorum keyspaces restart empty, on new replicas. A keyspace is lost if
-     * none of the given members has all of its data. The directory's version stays the same,
-     * because {@link #inNextEpoch} has just raised it.
+     * none of the given members has a complete replica of it. The directory's version stays the
+     * same, because {@link #inNextEpoch} has just raised it.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);

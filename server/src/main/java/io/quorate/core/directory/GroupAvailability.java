@@ -51,11 +51,11 @@ public record GroupAvailability(
     }
 
     /**
-     * The impact of a membership change. The change is safe if the group has its quorums afterward.
-     * If the group already lacks its quorums, a repair must stay possible. So the change then
-     * counts as safe unless it removes a working voter.
+     * How a membership change affects this group's availability. The change is safe if the group
+     * has its quorums afterward. If the group already lacks them, any change that removes no
+     * working voter counts as safe, so that the operator can still repair the group.
      *
-     * @param cluster group 1's members before the change
+     * @param cluster the cluster's members before the change, as the metadata group lists them
      */
     public AvailabilityImpact ofChange(Members cluster, TargetMembership target) {
         SortedSet<NodeId> next = new TreeSet<>(target.voters().keySet());

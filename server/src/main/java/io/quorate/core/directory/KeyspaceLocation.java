@@ -62,7 +62,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return List.copyOf(hosts);
     }
 
-    /** A new replica set that replaces demoted voters; empty if none is needed or possible. */
+    /** A new replica set without the nodes demoted to learners; empty if unneeded or impossible. */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))
                 || ring.target().isPresent()

@@ -15,15 +15,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Computes the membership changes that keep a group in sync with the members of group 1. The
- * group's leader may have a stale view of group 1. So it takes only steps that the cluster never
- * reverses: it adds a node, or removes a node that the cluster has removed. A node that is merely
- * absent from the view stays.
+ * Computes the membership changes that keep a consensus group in sync with the cluster's member
+ * list, which group 1 stores. The group's leader may have a stale copy of that list. So the leader
+ * takes only steps that the cluster never reverses: it adds a node, or removes a node that the list
+ * marks as removed. A node that is merely absent from the list stays.
  *
  * <p>Only a switchover (a planned move of the votes to another site) demotes voters. The group logs
- * the number of each switchover. If a view predates the last logged switchover, the group ignores
- * that view's list of voters. A stale view may bring back an old address. That is harmless, because
- * connections use group 1's addresses.
+ * the number of each switchover, and ignores the voters of a list that predates the last one. A
+ * stale list may bring back a node's old address. That is harmless, because connections use the
+ * addresses in group 1.
  */
 public final class MembershipSync {
 
@@ -71,9 +71,9 @@ public final class MembershipSync {
     }
 
     /**
-     * Whether a node should vote in the group. A new node that is still catching up in group 1
-     * should not vote yet. If that node failed and the operator canceled its addition, the group
-     * could lose its majority.
+     * Whether a node should vote in the group. A new node should not while it is still catching up
+     * in the metadata group. Otherwise this group could lose its majority if the new node failed
+     * and the operator canceled its addition.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());

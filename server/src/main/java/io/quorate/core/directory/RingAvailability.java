@@ -47,11 +47,11 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     /**
      * Whether a membership change is safe for the keyspace. It is safe if enough replicas for R and
      * W will be serving once the new replicas have joined. If too few are serving already, a change
-     * is still safe if it does not reduce their number. This exception allows repairs. Removing W
-     * replicas that are down may lose acknowledged writes, and so is unsafe. With W=1, such a
-     * removal only causes a warning.
+     * is still safe if it does not reduce their number, so that repairs are possible. Removing W
+     * replicas that are down may lose acknowledged writes. Such a change is unsafe, except with
+     * W=1, where it only causes a warning.
      *
-     * @param cluster group 1's members before the change
+     * @param cluster the metadata group's members before the change
      */
     public AvailabilityImpact ofChange(Members cluster, TargetMembership target, Zones zones) {
         Set<NodeId> voters = target.voters().keySet();
@@ -89,9 +89,9 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * How many of the ring's replicas will serve once it has become {@code next}. New replicas
-     * count only if they can join, which needs all replicas of {@code next} to be up. If no replica
-     * serves now, joining also needs the leaving replicas to be up.
+     * How many replicas will serve after the replica set has changed to {@code next}. New replicas
+     * count only if they can join. For that, all replicas of {@code next} must be up. If no replica
+     * serves now, the leaving replicas must be up too.
      */
     private int servingInTheEnd(Ring next, Set<NodeId> present) {
         boolean canJoin =
@@ -107,13 +107,13 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * The replicas whose removal may lose acknowledged writes. These are the leaving replicas that
-     * are down, if W or more copies would be missing without them. A copy removed earlier counts as
-     * missing until its replacement has joined.
+     * The replicas whose removal may lose acknowledged writes: those that are leaving and down.
+     * Empty if, without them, fewer than W copies of the data would be missing. A replica that was
+     * removed earlier counts as a missing copy until its replacement has joined.
      *
-     * <p>Empty if all remaining replicas are known to lack the data. The removal then waits for the
-     * leaving replicas to return, so it loses nothing. A remaining replica that is down or out of
-     * space may have data.
+     * <p>Also empty if all remaining replicas are known to lack the data. The removal then waits
+     * for the leaving replicas to return, so it loses nothing. A remaining replica that is down or
+     * out of space is not known to lack the data.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

@@ -42,9 +42,9 @@ final class ClockExchange {
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For each peer, the ticks (seconds) for which it has not answered this node's version vector
-     * reports. A pause of this process counts as one tick. While a new replica set is not on disk
-     * yet, no reports are sent and no ticks are counted.
+     * For each peer, how many one-second ticks it has left this node's version vector reports
+     * unanswered. A pause of this process counts as one tick, however long it is. While a new
+     * replica set is not on disk yet, this node sends no reports and counts no ticks.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 final class ClockGapCloser {
 
     /**
-     * A gap of unused write ids is marked as seen only after this many seconds. The wait is longer
-     * than any write can stay in flight in a request.
+     * For how many seconds in a row all members must report no write in a gap of write ids, before
+     * those ids are marked as seen. This is longer than any write can stay in flight in a request.
      */
     private static final int QUIET_TICKS = 6;
 

@@ -47,11 +47,11 @@ final class Counters {
     }
 
     /**
-     * The write ids whose counter subtotals an increment merges into its own subtotal, to keep the
-     * row small. They include this replica's writes from before its restart, and the writes of
-     * removed replicas. Each such set is merged only once all its writes have arrived. Only the
-     * remaining replica with the lowest slot number merges a removed replica's subtotal, so that
-     * nothing is counted twice.
+     * Selects the counter subtotals that an increment absorbs into its own, to keep the row small.
+     * Returns them as write ids. They include the subtotals that this replica wrote before its
+     * restart, and those of removed replicas. Each is absorbed only once all its writes have
+     * arrived. So that nothing is counted twice, only one replica absorbs the subtotals of removed
+     * replicas: the first remaining one in the replica set.
      *
      * @param seen the version vector of the increment's coordinator
      */

@@ -40,7 +40,7 @@ final class DeltaSync {
         postponed = DotSet.NONE;
     }
 
-    /** Requests missing writes from the next peer that has any, unless a page is in flight. */
+    /** Fetches missing writes from the next peer that has them, unless a fetch is in flight. */
     void pullIfBehind() {
         if (isBusy() || !ctx.is(ReplicaCondition.SERVING) || !ctx.acceptsEdits()) return;
         List<NodeId> peers = ctx.peers();

@@ -15,8 +15,8 @@ import java.util.Optional;
 final class DotAllocator {
 
     /**
-     * The start of 2025 in Unix time. A replica's incarnation number is the seconds from then until
-     * its process started. After 2091 the number just grows by one at each restart.
+     * The start of 2025 in Unix time. A replica's incarnation number is its process's start time,
+     * in seconds since then. After 2091 the number just grows by one at each restart.
      */
     private static final long FIRST_SECOND = 1_735_689_600;
 
@@ -45,10 +45,10 @@ final class DotAllocator {
     }
 
     /**
-     * Whether this write id is sure not to be issued again after a crash. Each id contains an
-     * incarnation number, which a restart derives from the wall clock and the ids on disk. The next
-     * incarnation is sure to be higher if the clock has passed this id's incarnation, or if an id
-     * of this incarnation is on disk.
+     * Whether this write id can never be issued again, even after a crash. Each id contains an
+     * incarnation number. A restart picks a new incarnation from the wall clock's seconds and the
+     * ids on disk. The new one is sure to be higher than this id's if the clock is already past
+     * that number, or if the disk holds an id with the same incarnation.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()

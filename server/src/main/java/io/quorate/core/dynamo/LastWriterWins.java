@@ -10,10 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). A merge keeps all
- * concurrent values, and a read picks the winner. If merges picked the winner, two replicas could
- * each drop the other's value when timestamps contradict causal order. A merge drops only the
- * values that are older than a delete. Those would otherwise reappear when the delete's tombstone
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). A merge keeps concurrent
+ * values, and a read picks the winner. If merges picked the winner, two replicas could each drop
+ * the other's value when timestamps contradict causal order. The one exception is a delete: a merge
+ * drops all values that are older than the delete. They would otherwise reappear when its tombstone
  * is removed.
  */
 final class LastWriterWins {
@@ -30,7 +30,7 @@ final class LastWriterWins {
         return ring.settings().conflict() == RingSettings.Conflict.LAST_WRITER_WINS;
     }
 
-    /** The row without the values whose timestamps are older than one of its deletes. */
+    /** A copy of the row without the values that are older, by timestamp, than its last delete. */
     static Row withoutDeleted(Ring ring, Row row) {
         if (!appliesTo(ring) || row.siblings().size() < 2) return row;
         return row.siblings().stream()
@@ -49,7 +49,7 @@ final class LastWriterWins {
         return Collections.max(siblings, ORDER);
     }
 
-    /** The values of a row that clients see, unless they have expired. */
+    /** A row's values; under last-writer-wins, only the winner. Does not check for expiry. */
     static List<Sibling> visibleValues(Ring ring, Row row) {
         List<Sibling> values = row.values();
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;

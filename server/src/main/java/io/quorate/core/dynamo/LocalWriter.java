@@ -31,13 +31,14 @@ final class LocalWriter {
 
     /**
      * The most concurrent values (siblings) that a key may get from writes with a causal context.
-     * Each of the N replicas may write 1/N of this limit. The row keeps room for 128 tombstones.
+     * Each of the N replicas may write 1/N of this limit. It is 128 below the most that a row can
+     * hold, to leave room for tombstones.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
     /**
-     * A margin that lets each replica write a value of the maximum size. It is added to the
-     * replica's share, which is 1/N of the bytes allowed for a key's concurrent values.
+     * Each replica may write 1/N of the bytes allowed for a key's concurrent values, plus this
+     * margin. The margin ensures that a value of the maximum size fits.
      */
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
@@ -144,9 +145,9 @@ final class LocalWriter {
     }
 
     /**
-     * Handles the delete of a counter, which removes only the increments that the deleting client
-     * saw. Returns the change that reduces this replica's subtotal to the other increments. Empty
-     * if no change is needed, or if this replica does not know those increments.
+     * Handles the delete of a counter. A delete removes only the increments that its client saw, so
+     * the unseen ones must survive. Returns the change that sets this replica's subtotal to their
+     * sum. Empty if no change is needed, or if this replica no longer remembers them.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -174,8 +175,8 @@ final class LocalWriter {
 
     /**
      * Builds the tombstone for a key's expired values. Under last-writer-wins, the tombstone's
-     * timestamp is just below that of the newest expired write. So older values stay overwritten,
-     * and newer writes win over the tombstone.
+     * timestamp is just below that of the newest expired write. So the tombstone hides the values
+     * that this write overwrote, but loses to any later write.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));
@@ -231,9 +232,9 @@ final class LocalWriter {
 
     /**
      * Whether this replica has written too many concurrent values of a key, by count or size. Each
-     * of the N replicas has a share of 1/N of the key's limits. Values that removed replicas wrote
-     * count against this replica's share. So do the values by which another replica exceeds its own
-     * share, as can happen when N grows.
+     * of the N replicas may use 1/N of the key's limits. Two kinds of values count against this
+     * replica's share besides its own: those that removed replicas wrote, and those that exceed
+     * another replica's share. A share can be exceeded because it shrinks when N grows.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();

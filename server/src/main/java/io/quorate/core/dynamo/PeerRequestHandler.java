@@ -22,8 +22,8 @@ record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**
      * Merges a row that a peer sent, and acknowledges the row once it is on disk. A replica that is
-     * still catching up does not count toward W, so it sends no acknowledgement. But a replica that
-     * was added to increase N counts even while it catches up.
+     * still catching up sends no acknowledgement, because it does not count toward W. The exception
+     * is a replica that was added to increase N: it counts, and acknowledges, while catching up.
      */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;

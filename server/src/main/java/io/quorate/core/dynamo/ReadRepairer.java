@@ -100,7 +100,7 @@ final class ReadRepairer {
         return LastWriterWins.withoutDeleted(ctx.ring(), merged);
     }
 
-    /** Whether a replica returned a value that was deleted, and whose tombstone is already gone. */
+    /** Whether a replica returned a deleted value, and the delete's tombstone is already pruned. */
     private boolean isPruned(Bytes key, Row merged) {
         return merged.siblings().isEmpty()
                 && pages.values().stream().anyMatch(page -> !page.filled(key).values().isEmpty());
@@ -166,10 +166,10 @@ final class ReadRepairer {
 
     /**
      * The ids of the writes that this read saw, which the session's later reads must also see.
-     * Normally all earlier ids of the same replicas are added, since gapless ranges keep the
-     * session token small. A read for a backup adds those ids only if the token would otherwise
-     * grow too large. An added id could make the backup wait for a write that only a dead replica
-     * has.
+     * Normally the result also has all earlier ids issued by the same replicas, because ranges
+     * without gaps keep the session token small. A read for a backup fills the gaps only if the
+     * token would otherwise grow too large. Filling a gap could make the backup wait for a write
+     * that only a dead replica has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

@@ -30,9 +30,9 @@ final class RecentIncrements {
         final long amount;
 
         /**
-         * Whether this replica's subtotal of the counter, after this increment, is not simply the
-         * previous subtotal plus {@code amount}. For example, the increment may have started a new
-         * subtotal. Recent increments cannot be summed across such an increment.
+         * True if this increment did more than add {@code amount} to this replica's subtotal of the
+         * counter, for example if it started a new subtotal. The amounts of recent increments
+         * cannot be summed across such an increment.
          */
         boolean isBase;
 
@@ -74,10 +74,10 @@ final class RecentIncrements {
     }
 
     /**
-     * Finds the increments of a counter that survive a delete. Each replica keeps its own subtotal
-     * of the counter. An increment in this replica's subtotal survives if the delete has not seen
-     * it. Empty if the delete saw none of the subtotal, or if too few increments are remembered to
-     * tell.
+     * Finds the increments that survive the delete of a counter, because the delete has not seen
+     * them. Each replica keeps its own subtotal of the counter, and only this replica's subtotal is
+     * searched. Returns empty if the delete saw none of the subtotal's increments, or if too few
+     * increments are remembered to tell.
      *
      * @param share the write id of the subtotal, which this process wrote
      */

@@ -80,7 +80,7 @@ final class ReplicaBootstrap {
         }
     }
 
-    /** Cancels or starts full syncs as needed. A joining replica serves once all are done. */
+    /** Cancels or starts full syncs. A joining replica starts serving after its last full sync. */
     void reconcile() {
         fullSync.filter(current -> !needsFullSync(current.peer())).ifPresent(FullSync::giveUp);
         if (isSyncing() || !ctx.acceptsRows()) return;

@@ -51,7 +51,7 @@ final class RingContext {
     final ClockExchange clockExchange;
     final Map<RingStatus.Count, Long> counts = new EnumMap<>(RingStatus.Count.class);
 
-    // Set by the node: the keyspace's quota, the cluster version, and whether the disk has space.
+    // The node sets the next three fields. hasSpace says whether the disk has free space.
     Quota quota = Quota.NONE;
     int clusterVersion = ClusterVersion.WITH_GROUPS;
     boolean hasSpace = true;

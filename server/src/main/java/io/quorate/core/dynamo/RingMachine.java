@@ -202,7 +202,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(ctx.clockExchange.ownReport(from)));
-                // A non-replica sends a report only when an operator has asked it to start a
+                // A report from a node that holds no replica means that an operator has requested a
                 // repair. So start anti-entropy without waiting for the next tick.
                 if (report.condition() == ReplicaCondition.OUTSIDE)
                     ctx.clockExchange.exchangeSoon();

@@ -57,7 +57,7 @@ final class RowMerger {
             return totals;
         }
 
-        /** Whether this recount overlapped the storing of a write that the version vector lacks. */
+        /** Whether a write that is not in the version vector was stored during this recount. */
         boolean hasStrays() {
             return hasStrays;
         }
@@ -116,9 +116,9 @@ final class RowMerger {
     }
 
     /**
-     * Merges another version of a key's row, with its full causal context, into the local row.
-     * {@code writes} holds ids of writes in that version. They are added to the version vector even
-     * if that leaves many gaps in the vector.
+     * Merges another version of a key's row, with its full causal context, into the local row. The
+     * write ids in {@code writes} are always added to the version vector. The row's other write ids
+     * are added only if they do not leave too many gaps in the vector.
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
         Row before = buffer.row(key);

@@ -26,7 +26,7 @@ final class RowReplicator {
     /** How many copies of a row are needed (0: the keyspace's current W), and how long to wait. */
     record Goal(int copies, RingRequest.QuorumMode quorumMode, long timeoutNanos) {}
 
-    /** The members that have fsynced the row, as replicas or as a hint for a replica. */
+    /** The members that have fsynced the row: replicas, and members that keep it as a hint. */
     record Copies(List<NodeId> replicas, List<NodeId> hints, boolean areEnough) {}
 
     private final RingContext ctx;
@@ -45,7 +45,7 @@ final class RowReplicator {
         new Replication(key, row, Optional.of(dot), goal, then).begin(have);
     }
 
-    /** Replicates a row that a read has merged, and that some replicas have already. */
+    /** Read repair: replicates a merged row. The replicas in {@code have} already hold it. */
     void repair(Bytes key, Row row, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Replication(key, row, Optional.empty(), goal, then).begin(have);
     }

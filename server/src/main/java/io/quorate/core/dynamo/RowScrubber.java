@@ -37,9 +37,9 @@ final class RowScrubber {
     private static final long NANOS_PER_BYTE = 120;
 
     /**
-     * A scrub reads all rows, and adds their write ids to the version vector. It stops adding ids
-     * once the vector has this many ranges. The rows come in key order, not in id order, so each id
-     * may add a range.
+     * A scrub may add the write ids of stored rows to the version vector, but stops once the vector
+     * has this many id ranges. The limit is needed because rows are read in key order, not in id
+     * order, so each id may start a new range.
      */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
 
@@ -52,8 +52,8 @@ final class RowScrubber {
     private Optional<RowMerger.Recount> recount = Optional.empty();
 
     /**
-     * Whether this scrub also adds the ids of stored writes to the version vector. That is needed
-     * for writes that are in no replica's vector, as anti-entropy would never find them.
+     * Whether this scrub also adds the ids of stored writes to the version vector. Anti-entropy
+     * compares version vectors, so it would never find a write that is in no replica's vector.
      */
     private boolean adopts;
 

@@ -34,7 +34,7 @@ final class WriteCoordinator {
     /** The memory charged for a write that waits for its session's earlier writes to arrive. */
     private static final int WAITING_BYTES = 8 << 10;
 
-    /** A write waits half its remaining timeout for the local fsync, clamped to these bounds. */
+    /** Bounds on a write's wait for the local fsync, which is half its remaining timeout. */
     private static final long DISK_WAIT_NANOS_MIN = 100_000_000;
 
     private static final long DISK_WAIT_NANOS_MAX = 500_000_000;
@@ -238,10 +238,10 @@ final class WriteCoordinator {
     }
 
     /**
-     * Adds a write's id to the client's session. The session may also have written through this
-     * replica before the replica restarted. In that case, also adds all of the replica's ids from
-     * before the restart, except those of lost writes. The session token then stays small: it holds
-     * one range of ids instead of one per restart.
+     * Adds a write's id to the client's session. If the session also wrote through this replica
+     * before a restart, adds all ids that the replica issued before that restart, except those of
+     * lost writes. This keeps the session token small: it holds one range of ids instead of one
+     * range per restart.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -36,8 +36,9 @@ final class WriteForwarder {
     private static final long HEDGE_NANOS = 20_000_000;
 
     /**
-     * The timeout for sending the delete of a counter to one other replica. Each replica keeps its
-     * own subtotal of the counter, so each must get the delete and reduce that subtotal.
+     * The timeout for sending a counter's delete to one other replica. Every replica must get the
+     * delete, because each keeps its own subtotal of the counter and must reduce that subtotal
+     * itself.
      */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 
@@ -53,7 +54,8 @@ final class WriteForwarder {
     /**
      * Forwards a write.
      *
-     * @param observed what the writer has read: the causal context, and the values that it keeps
+     * @param observed what the writer has read: the causal context, and the values that this write
+     *     does not delete, such as a set's other elements
      */
     void begin(Write write, Row observed, CallContext callContext) {
         List<NodeId> replicas = ctx.peerSelector.alive(ctx.ring().replicas());

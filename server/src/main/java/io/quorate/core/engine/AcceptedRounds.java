@@ -14,7 +14,7 @@ import java.util.SortedMap;
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 
-    /** Describes a journal that has no commit index, and in which no entry was accepted again. */
+    /** No commit index is recorded, and no entry was accepted again in a later ballot round. */
     public static final AcceptedRounds NONE = new AcceptedRounds(0, Collections.emptySortedMap());
 
     /** The round in which an entry was last accepted. */

@@ -17,8 +17,8 @@ public sealed interface Effect {
     record SendOnceDurable(long ticket, NodeId to, PeerMessage message) implements Effect {}
 
     /**
-     * Make these records durable, in order, all under one ticket. The ticket grows by one with each
-     * persist, and {@link Input.Persisted} returns it.
+     * Make these records durable, in order. {@code ticket} is this write's sequence number, one
+     * more than the last. {@link Input.Persisted} reports it once the records are durable.
      */
     record Persist(long ticket, List<JournalRecord> records) implements Effect {}
 

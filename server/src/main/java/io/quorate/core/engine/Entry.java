@@ -14,7 +14,7 @@ public record Entry(LogId id, Kind kind, Bytes payload) {
         NO_OP,
         /** A command for the state machine. */
         COMMAND,
-        /** The {@link Members} of the group. The engine decides when they take effect. */
+        /** The group's {@link Members}. The consensus engine decides when they take effect. */
         MEMBERSHIP
     }
 
@@ -37,7 +37,7 @@ public record Entry(LogId id, Kind kind, Bytes payload) {
         return id.index();
     }
 
-    /** The entry's size as limits on memory and messages count it. */
+    /** The entry's size for memory and message limits: its payload plus a fixed overhead. */
     public int bytes() {
         return OVERHEAD_BYTES + payload.size();
     }

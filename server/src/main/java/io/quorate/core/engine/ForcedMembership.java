@@ -12,8 +12,8 @@ public final class ForcedMembership {
     private ForcedMembership() {}
 
     /**
-     * Builds the journal records that force a membership. They put its entry at {@code index} in a
-     * new term, drop existing entries from there on, and commit the whole log.
+     * Builds the journal records that force a membership. They truncate the log at {@code index},
+     * write the membership entry there in a new term, and commit the whole log.
      */
     public static List<JournalRecord> records(
             NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {

@@ -28,8 +28,8 @@ public sealed interface JournalRecord {
     record Reaccepted(long first, long last, long round) implements JournalRecord {}
 
     /**
-     * The commit index of Paxos. The journal may hold several entries with the same index. At or
-     * below the commit index, the entry written last is the committed one.
+     * The commit index of Paxos. The journal may hold several entries for one log index. For each
+     * index up to the commit index, the entry written last is the committed one.
      */
     record Learned(long index) implements JournalRecord {}
 

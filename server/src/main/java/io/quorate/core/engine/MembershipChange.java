@@ -32,7 +32,7 @@ public sealed interface MembershipChange {
     /** Peers reach these members at other addresses from now on. */
     record Readdress(SortedMap<NodeId, String> addresses) implements MembershipChange {}
 
-    /** Sets how many voters must hold an entry to commit it, or {@link Members#MAJORITY}. */
+    /** Sets how many voters must store an entry to commit it; may be {@link Members#MAJORITY}. */
     record WriteQuorum(int voters) implements MembershipChange {}
 
     /**
@@ -112,8 +112,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Count each demotion of a voter to a learner as a site switchover, even if the voter was
-        // being removed. The other groups copy a demotion only when the switchover count grows.
+        // A change that demotes a voter to a learner counts as a site switchover, even if the voter
+        // was being removed. Other groups copy a demotion only when the switchover count grows.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

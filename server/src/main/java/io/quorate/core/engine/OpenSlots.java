@@ -7,6 +7,6 @@ package io.quorate.core.engine;
  */
 public record OpenSlots(long accepted, long missing) {
 
-    /** Both counts are 0. Raft always reports this, because its log has no gaps. */
+    /** No slots above the commit index. Raft always reports this, because its log has no gaps. */
     public static final OpenSlots NONE = new OpenSlots(0, 0);
 }

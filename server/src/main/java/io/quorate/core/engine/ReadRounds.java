@@ -68,7 +68,7 @@ public final class ReadRounds {
         else add(read);
     }
 
-    /** Queues a follower's request, or responds without an index if too many wait. */
+    /** Queues a follower's ReadIndex request. If the queue is full, replies without an index. */
     public void addRemote(Reader follower) {
         if (waiting >= readsMax) follower.respond(OptionalLong.empty());
         else add(follower);

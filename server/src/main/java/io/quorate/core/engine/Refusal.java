@@ -48,6 +48,6 @@ public sealed interface Refusal {
     /** The leadership transfer did not complete in time, or found no target. */
     record TransferFailed(Optional<NodeId> leader) implements Refusal {}
 
-    /** The index for a read could not be confirmed, since leadership or the leader changed. */
+    /** A read index could not be confirmed, because leadership changed. */
     record NotConfirmed() implements Refusal {}
 }

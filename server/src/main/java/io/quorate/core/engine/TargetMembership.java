@@ -80,7 +80,7 @@ public record TargetMembership(
                 : Optional.empty();
     }
 
-    /** A write quorum needs at least two voters, or an election would need every voter. */
+    /** Checks the write quorum's size. With a size of 1, an election would need every voter. */
     private boolean hasValidWriteQuorum() {
         return writeQuorum == Members.MAJORITY
                 || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);

@@ -41,8 +41,8 @@ final class Acceptor {
         for (Entry value : recovered.tail()) {
             open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
             // Raise the promise to the value's round, because accepting a value implies a promise.
-            // The promise can be lower if this node copied a chosen value from a peer, and crashed
-            // before marking it as chosen. Such a value now looks merely accepted.
+            // The stored promise can be lower in one case: this node copied a chosen value from a
+            // peer, and crashed before marking it as chosen. That value now counts as accepted.
             if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());

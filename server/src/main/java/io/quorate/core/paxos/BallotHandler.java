@@ -14,7 +14,7 @@ import io.quorate.core.paxos.synod.Synod;
 
 import java.util.List;
 
-/** Handles the Poll, Prepare and Accept messages of other proposers. */
+/** Handles the pre-votes (Poll), Prepares and Accepts that other proposers send. */
 record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
 
     /** The size limit of one Promise message. A larger promise is sent in chunks. */

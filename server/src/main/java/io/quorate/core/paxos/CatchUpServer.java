@@ -17,7 +17,7 @@ import java.util.TreeSet;
 /** Serves lagging nodes' catch-up requests from memory, else the journal, else a snapshot. */
 final class CatchUpServer {
 
-    /** The pause before a failed snapshot transfer is retried, since a disk may be full. */
+    /** The pause before retrying a failed snapshot transfer. The cause may be a full disk. */
     private static final long SNAPSHOT_RETRY_NANOS = 1_000_000_000;
 
     /** How many catch-up chunks fit into the limit on bytes in flight to one member. */

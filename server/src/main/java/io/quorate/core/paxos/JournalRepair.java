@@ -49,7 +49,10 @@ final class JournalRepair {
         return hole.isPresent();
     }
 
-    /** Ends the repair, now that this node has learned all slots up to the leader's first no-op. */
+    /**
+     * Ends the journal repair. Call it once this node has learned all slots up to {@code opening},
+     * the no-op that the leader proposed before its first command.
+     */
     void learnedThrough(LogId opening) {
         if (hole.isEmpty() || ticket != 0) return;
         reached = opening;

@@ -13,14 +13,14 @@ final class LeaderStickiness {
 
     private final PaxosContext context;
 
-    /** The longest lease that this node may have granted before it started. */
+    /** The longest leader lease that this node may have granted before this process started. */
     private final long earlierLeaseNanos;
 
     private Optional<NodeId> lastLeader = Optional.empty();
     private long heardAtNanos;
     private boolean isConnected;
 
-    /** When the leases granted to nodes other than the last leader expire. */
+    /** The time when all leader leases that this node granted to former leaders have expired. */
     private long formerLeasesEndNanos;
 
     LeaderStickiness(PaxosContext context, long earlierLeaseNanos) {

@@ -78,7 +78,7 @@ final class Leadership {
         lastInDoubt = opening;
     }
 
-    /** Whether this leader takes commands: not if its ballot only completes a membership change. */
+    /** Whether this leader takes commands. False if it only finishes a membership change. */
     boolean isOpen() {
         return opening > 0;
     }
@@ -89,8 +89,8 @@ final class Leadership {
     }
 
     /**
-     * Whether this ballot's work is done: it was started only to complete a membership change, and
-     * that change is now chosen.
+     * Whether this ballot was started only to complete a membership change, and that change is now
+     * chosen. Such a ballot has nothing left to do.
      */
     boolean isFinished() {
         return !isOpen() && commander.stopSign().isEmpty();
@@ -98,7 +98,7 @@ final class Leadership {
 
     /**
      * Whether the change that removes this leader has been assigned a log slot. The leader then
-     * takes no more commands, because it would never learn whether they were chosen.
+     * takes no more commands, because it would never learn their outcomes.
      */
     boolean isLeaving() {
         return !commander.stopSign().orElse(learner.configuration()).allowsLeader(context.self);
@@ -145,8 +145,8 @@ final class Leadership {
     /**
      * Whether to keep leading although an acceptor has refused this ballot. The leader stays if it
      * can still commit, and too few nodes are up to elect another leader. That can happen when the
-     * write quorum is smaller than a majority. A refusing acceptor counts as up only if it sends
-     * pre-votes. An acceptor that is repairing its journal sends none.
+     * write quorum is smaller than a majority. An acceptor that refuses the ballot counts as up
+     * only if it asks for pre-votes, which it does not do while repairing its journal.
      */
     boolean survivesRefusalBy(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 final class Learner {
 
-    /** The delay after which an idle member is told that a slot was chosen. */
+    /** How long after a slot is chosen the leader sends the new commit index to idle members. */
     private static final long NOTICE_NANOS = 5_000_000;
 
     /** The newest chosen values, without a gap. */
@@ -162,9 +162,9 @@ final class Learner {
         supersede(base);
         if (members.isEmpty()) return;
         if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
-        // Record the snapshot's slot as the start of the membership. Do so even if the members are
-        // the same, since they may have changed and changed back. If phase 1 is running, the new
-        // start slot restarts it.
+        // Record that this membership is in effect from the snapshot's last slot. Do so even if the
+        // members are the same, since they may have changed and changed back. If phase 1 is
+        // running, it sees a new membership and restarts.
         configuration = new Configuration(base, members);
     }
 

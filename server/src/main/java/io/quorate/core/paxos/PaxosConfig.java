@@ -13,16 +13,17 @@ package io.quorate.core.paxos;
 public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNanos, Bounds bounds) {
 
     /**
-     * Limits on what an engine holds and sends. A single value may exceed a limit on sending.
+     * Limits on what a Paxos engine holds and sends. A single large value may exceed the send
+     * limits.
      *
-     * @param inflightMessagesMax messages with values in flight to one member
-     * @param inflightBytesMax their bytes
-     * @param messageBytesMax bytes of values in one message
-     * @param windowBytesMax bytes that a leader has taken and not applied; beyond it, it refuses
-     *     commands
-     * @param windowSlotsMax the same, counted in slots
-     * @param cacheBytesMax bytes of chosen values that stay in memory for members that lag
-     * @param readsWaitingMax reads that wait for a slot number
+     * @param inflightMessagesMax the most messages with values in flight to one member
+     * @param inflightBytesMax the most bytes in flight to one member
+     * @param messageBytesMax the most bytes of values in one message
+     * @param windowBytesMax the most bytes of commands that a leader has admitted but not yet
+     *     applied; beyond that, it refuses commands
+     * @param windowSlotsMax the same limit, counted in slots
+     * @param cacheBytesMax the most bytes of chosen values kept in memory for lagging members
+     * @param readsWaitingMax the most reads that may wait for their read index
      */
     public record Bounds(
             int inflightMessagesMax,
@@ -61,7 +62,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /** How many slots beyond its commit index a node accepts. Bounds the work of phase 1. */
     static final int AHEAD_SLOTS_MAX = 1 << 18;
 
-    /** Throws {@code IllegalArgumentException} if the times cannot work. */
+    /** Throws {@code IllegalArgumentException} for an invalid heartbeat, timeout or lease time. */
     public PaxosConfig {
         if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos)
             throw new IllegalArgumentException("the timeout is at least two heartbeats");

@@ -203,8 +203,8 @@ public final class PaxosEngine implements Engine {
     }
 
     /**
-     * Whether this message is refused if its sender was removed. Other messages are allowed, so
-     * that a removed node can learn of its removal and transfer leadership.
+     * Whether this kind of message is refused when it comes from a removed node. Other kinds are
+     * allowed, so that a removed node can learn of its removal and transfer leadership.
      */
     private static boolean isOnlyForMembers(PaxosMessage message) {
         return message instanceof Poll

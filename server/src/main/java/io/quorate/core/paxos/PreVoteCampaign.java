@@ -21,7 +21,7 @@ final class PreVoteCampaign {
     /** The first backoff is the election timeout halved this many times. Failures double it. */
     private static final int HALVINGS = 2;
 
-    /** The range of the random delay before a campaign when the leader's connection has closed. */
+    /** The shortest random delay before campaigning after the connection to the leader closes. */
     private static final long SOON_NANOS_MIN = 5_000_000;
 
     private static final long SOON_NANOS_MAX = 50_000_000;

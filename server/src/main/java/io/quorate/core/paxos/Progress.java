@@ -65,7 +65,7 @@ final class Progress {
 
     /**
      * Records a pre-vote request from the member. The member then counts as leaderless for two
-     * election timeouts. If it still had no leader, it would ask again within that time.
+     * election timeouts, because a member that stays leaderless asks again within that time.
      */
     void polled() {
         pollsUntilNanos = context.inTimeouts(2);
@@ -75,7 +75,7 @@ final class Progress {
         return !context.isDue(pollsUntilNanos);
     }
 
-    /** Whether the member learns chosen values within a timeout, as a new voter must. */
+    /** Whether the member is at most an election timeout behind, as required of a new voter. */
     boolean keepsUp() {
         return hasReachedGoal && !lags();
     }

@@ -115,7 +115,7 @@ final class Proposer {
         return true;
     }
 
-    /** Gives up the ballot and campaigns at once. Voters with a live leader will refuse. */
+    /** Abandons the ballot and campaigns at once. Voters that have a live leader will vote no. */
     private void startOver(String why) {
         abandonBallot(why);
         campaign.beginAtOnce(why);

@@ -89,7 +89,7 @@ final class Reconfiguration {
         return Quorums.of(members).isQuorum(Purpose.ELECT, up);
     }
 
-    /** Whether a write quorum is caught up. Writes that need a lagging member would stall. */
+    /** Whether enough members are caught up to form a write quorum. If not, writes would stall. */
     private boolean couldWrite(Members members) {
         return Quorums.of(members).isQuorum(Purpose.COMMIT, peers.selfAnd(peer -> !peer.lags()));
     }

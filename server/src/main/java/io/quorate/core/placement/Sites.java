@@ -81,7 +81,7 @@ public record Sites(
     public Optional<Sites> next(
             Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
         Set<String> changeable = names();
-        // A site may change only once a majority of it has stored this version of the site list.
+        // A site may change only once a majority of its nodes have stored the current version.
         // Count removed nodes as having stored it: they may never respond, and take part in no
         // failover.
         changeable.removeIf(
@@ -105,8 +105,8 @@ public record Sites(
     }
 
     /**
-     * The sites after a standby site is promoted to primary. Only {@code members} remain. {@code
-     * epoch} is the epoch that the promotion ends.
+     * The sites after a standby site is promoted to primary. Only the nodes in {@code members}
+     * remain. {@code epoch} is the cluster's epoch just before the promotion.
      */
     public Sites promoted(Set<NodeId> members, long epoch) {
         var left = new TreeMap<>(byNode);

@@ -138,8 +138,8 @@ final class CommitTracker {
     }
 
     /**
-     * Applies the entries that are committed and durable here. Lets the journal discard those that
-     * all members hold.
+     * Applies the entries that are committed and on this node's disk. Lets the journal discard the
+     * entries that all members have.
      */
     void turnEnds() {
         long end = Math.min(state.commitIndex(), state.log.durableIndex());

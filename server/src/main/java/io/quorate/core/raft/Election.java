@@ -32,7 +32,8 @@ final class Election {
 
     /**
      * How many election timeouts a resigned leader waits before it campaigns, so that another node
-     * wins. The others need one timeout to notice, and up to two between attempts.
+     * wins. The others need one timeout to notice the resignation, and up to two more to retry a
+     * failed election.
      */
     private static final int RESIGNED_TIMEOUTS = 4;
 

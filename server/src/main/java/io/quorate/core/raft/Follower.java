@@ -105,9 +105,9 @@ final class Follower {
     }
 
     /**
-     * Rules 3 and 4: "If an existing entry conflicts with a new one (same index but different
-     * terms), delete the existing entry and all that follow it. Append any new entries not already
-     * in the log".
+     * Rules 3 and 4 of AppendEntries in Figure 2 of the Raft paper: "If an existing entry conflicts
+     * with a new one (same index but different terms), delete the existing entry and all that
+     * follow it. Append any new entries not already in the log".
      *
      * @return the index up to which the log is known to agree with the leader's
      */
@@ -127,8 +127,8 @@ final class Follower {
     }
 
     /**
-     * The commit index if the message's prevLogIndex is below it, else 0. Committed entries are
-     * known to match the leader's log, so they need no check.
+     * Returns this node's commit index if the message's prevLogIndex is lower, and otherwise 0.
+     * Committed entries are known to match the leader's log, so they need no consistency check.
      */
     private long committedMatch(AppendEntries message) {
         return message.prevLog().index() < state.commitIndex() ? state.commitIndex() : 0;

@@ -65,8 +65,9 @@ final class LeaderLease implements ReadRounds.Lease {
     }
 
     /**
-     * Whether no other node can lead now. A node that was sent TimeoutNow may be elected despite
-     * all promises. So a term in which TimeoutNow was sent has no lease any more.
+     * Whether this leader holds its lease, so that no other node can lead now. A node that was sent
+     * TimeoutNow may be elected even though the followers promised to elect nobody. So after
+     * sending TimeoutNow, the leader has no lease for the rest of the term.
      */
     @Override
     public boolean isHeld() {

@@ -13,8 +13,9 @@ final class LeasePromise {
     private long startedAtNanos;
 
     /**
-     * @param earlierNanos the longest promise that may have been made before this start
-     * @param ownNanos the length of promises from now on; 0 for none
+     * @param earlierNanos the longest lease that this node may have granted before this process
+     *     started
+     * @param ownNanos the duration of the leases that it grants from now on; 0 for none
      */
     LeasePromise(long earlierNanos, long ownNanos) {
         this.earlierNanos = earlierNanos;

@@ -22,7 +22,7 @@ final class Progress {
         SNAPSHOT
     }
 
-    /** The ticket value that means that no journal read is pending. */
+    /** The value of {@code fetchTicket}, a request id, while no journal read is pending. */
     static final long NO_TICKET = 0;
 
     private static final int SLOW_START_BYTES = 1 << 10;
@@ -60,7 +60,7 @@ final class Progress {
     /** Until this time, on the leader's clock, the follower has promised not to vote (a lease). */
     private long promisedUntilNanos;
 
-    /** The last entry read from disk for this follower, used as the next prevLogIndex and term. */
+    /** The last entry read from disk for this follower: the next prevLogIndex and prevLogTerm. */
     private LogId fetchedLast = LogId.NONE;
 
     private long fetchTicket = NO_TICKET;
@@ -221,7 +221,7 @@ final class Progress {
         fetchedLast = base;
     }
 
-    /** Resumes after a failed snapshot. No new one is started before the given time. */
+    /** Resumes probing after a failed snapshot. No new snapshot starts before the given time. */
     void checkSnapshotAgain(long notBeforeNanos) {
         probeFrom(nextIndex);
         fetchNotBeforeNanos = notBeforeNanos;

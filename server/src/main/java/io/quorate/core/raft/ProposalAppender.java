@@ -55,8 +55,9 @@ final class ProposalAppender {
     }
 
     /**
-     * Whether a command fits the limits. If not, the command is refused with an overload error. An
-     * oversized command needs no error of its own, because callers enforce far lower size limits.
+     * Whether a command fits the limits on entry size and on unapplied entries. If not, it is
+     * refused as an overload, even if it is just too large. That case needs no error of its own,
+     * because callers enforce far lower size limits.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

@@ -65,8 +65,8 @@ final class RaftState {
     private long committedAtNanos;
 
     /**
-     * A commit index that other members are waiting for. A follower that does not know of this
-     * commit is told at once, without the usual short delay.
+     * A commit index that the followers must learn of urgently. The leader at once sends a
+     * heartbeat to each follower that has not been told, without the usual short delay.
      */
     long announcedIndex;
 

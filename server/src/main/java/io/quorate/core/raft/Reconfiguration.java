@@ -34,8 +34,9 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A membership change that waits for the previous membership entry to commit. A change waits
-     * only if that entry merely records data directory ids. Otherwise the change is refused.
+     * A membership change that is waiting for the previous membership entry to commit. Waiting is
+     * allowed only if that entry does nothing but record members' data directory ids. While any
+     * other membership entry is uncommitted, a new change is refused.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
@@ -72,8 +73,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Begins a membership change, or refuses it. The change waits instead of being refused if the
-     * uncommitted membership entry merely records the ids of the members' data directories.
+     * Begins a membership change, or refuses it. An uncommitted membership entry normally causes a
+     * refusal. But if that entry only records the ids of the members' data directories, the change
+     * waits for it instead.
      */
     void propose(long request, TargetMembership target) {
         if (isRecording() && deferred.isEmpty())
@@ -119,7 +121,7 @@ final class Reconfiguration {
         return state.commitIndex() >= termStartIndex;
     }
 
-    /** Whether a majority of the target's voters is up. Nodes not added yet are assumed to be. */
+    /** Whether a majority of the target's voters is up. A node not yet added counts as up. */
     private boolean keepsQuorum(TargetMembership target) {
         int up = 0;
         for (NodeId voter : target.voters().keySet()) {
@@ -204,8 +206,8 @@ final class Reconfiguration {
 
     /**
      * Whether this leader should step down: "the leader steps down ... once it has committed the
-     * C_new log entry" (section 6). It has also applied that entry, so all callers of earlier
-     * entries have their responses.
+     * C_new log entry" (section 6). The leader also waits until it has applied that entry, so that
+     * the callers of all earlier entries get their responses.
      */
     boolean mustStepDown() {
         return !state.isVoter()

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  */
 final class Replication {
 
-    /** The pause before a failed snapshot transfer is retried, since a disk may be full. */
+    /** The pause before retrying a failed snapshot transfer, which may have hit a full disk. */
     private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RaftState state;
@@ -94,7 +94,10 @@ final class Replication {
         return isQuorum(purpose, true, holds);
     }
 
-    /** Whether the followers that meet a condition are a quorum, with this node if it counts. */
+    /**
+     * Whether the followers that pass {@code holds} form a quorum. This node is counted with them
+     * if {@code selfCounts} is true.
+     */
     boolean isQuorum(Purpose purpose, boolean selfCounts, Predicate<Progress> holds) {
         Set<NodeId> nodes = new TreeSet<>();
         if (selfCounts) nodes.add(state.self);
@@ -221,7 +224,10 @@ final class Replication {
         }
     }
 
-    /** A follower that does not respond gets only heartbeats, so that nothing piles up for it. */
+    /**
+     * Sends entries, and returns whether it sent any. A follower that does not respond gets only
+     * heartbeats, so that nothing piles up for it.
+     */
     private boolean sendEntries(Progress follower, long round, long heldByAll) {
         if (!isRecentlyActive(follower)) return false;
         boolean isSent = false;

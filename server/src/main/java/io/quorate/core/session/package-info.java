@@ -1,6 +1,6 @@
 /**
- * The minimum revision that a client session's reads must see. This package must not know how
- * session tokens travel, nor how they are merged: the client does that.
+ * Defines the minimum revision that a client session's reads must see. This package must not know
+ * how session tokens are sent or merged. Merging them is the client's job.
  *
  * <p>Start reading at {@link io.quorate.core.session.Floor}.
  */

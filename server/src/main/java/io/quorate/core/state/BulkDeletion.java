@@ -138,8 +138,8 @@ final class BulkDeletion {
     }
 
     /**
-     * The last step: adds the deletion of the key range to an empty batch. May be called again if
-     * the store refuses that batch.
+     * The last step of a bulk delete: adds the deletion of the key range to {@code batch}, which
+     * must be empty. May be called again if the store refuses that batch.
      */
     Outcome finish(StoreBatch batch) {
         if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
@@ -152,7 +152,7 @@ final class BulkDeletion {
         return new Outcome.Deleted(state.pending().advance(), copied);
     }
 
-    /** The keys that one step reads, up to the limits of a step. */
+    /** The rows that one step of the deletion reads, within its limits on keys and bytes. */
     private static final class Page implements EntryChanges.Visitor {
 
         final Map<Bytes, VersionRow> rows = new LinkedHashMap<>();

@@ -242,7 +242,7 @@ final class CommandExecutor {
         entryChanges.commit(batch);
     }
 
-    /** A lease's keys with their rows; incomplete if there are more than one log entry may read. */
+    /** A lease's keys with their rows. Incomplete if they exceed the read limit of a log entry. */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
 
     private boolean isLocked(Attached keys) {
@@ -250,9 +250,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Whether a two-phase commit may lock this key. Only the dry run that decides this group's vote
-     * checks this. A key whose lease has expired may not be locked. Locks delay the removal of such
-     * a key, so overlapping transactions could otherwise keep it alive forever.
+     * Whether a two-phase commit may lock this key: not if the key's lease has expired. A lock
+     * delays the key's removal, so overlapping transactions could otherwise keep the key alive
+     * forever. This is checked only in the dry run that decides this group's vote.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;
@@ -277,8 +277,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Removes keys of a lease, and returns their number, without those in deleted keyspaces. If the
-     * lease has more keys, it is kept but marked as ended.
+     * Deletes the given keys of a lease, and returns how many of them were in keyspaces that still
+     * exist. If the lease has further keys, the lease is kept but marked as ended.
      */
     private long deleteLeaseKeys(long lease, Attached keys) {
         long count = 0;
@@ -464,8 +464,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Passes a key to the visitor, unless the log entry being applied has read too many bytes or
-     * may not lock the key. Returns whether to continue the scan.
+     * Passes a key to the visitor, and returns whether to continue the scan. Stops the scan instead
+     * if the command has read too many bytes, or if two-phase commit may not lock the key.
      */
     private boolean offer(Bytes row, VersionRow live, EntryChanges.Visitor visitor) {
         return budget.countRead(live.size()) && mayLock(live) && visitor.visit(row, live);

@@ -129,7 +129,7 @@ public final class KeyValueMachine {
         switchStore(store);
     }
 
-    /** Reloads all state from a store, such as that of a snapshot, and clears the cache. */
+    /** Switches to another store, such as a snapshot's: reloads all state and clears the cache. */
     public void switchStore(Store another) {
         this.store = another;
         this.cache = cache.newSharedCache();
@@ -219,7 +219,7 @@ public final class KeyValueMachine {
         return comparison.verdict();
     }
 
-    /** The member whose state the operator chose to keep in the current divergence, if any. */
+    /** While replicas have diverged: the member whose state the operator chose to keep, if any. */
     public Optional<NodeId> chosenState() {
         return comparison.chosen();
     }
@@ -261,7 +261,7 @@ public final class KeyValueMachine {
         return leases.all(owner);
     }
 
-    /** Whether the current permissions deny a command, or a two-phase commit's prepare step. */
+    /** Whether the current permissions deny a command, which may be a two-phase commit prepare. */
     public boolean denies(Command command) {
         Authorizer.Verdict verdict =
                 command instanceof Command.Prepare prepare
@@ -284,7 +284,7 @@ public final class KeyValueMachine {
         return keys;
     }
 
-    /** The users and roles after the last applied entry; outside group 1, the group's copy. */
+    /** The applied users and roles. Each group keeps its own copy of the metadata group's. */
     public Accounts accounts() {
         return accounts.committed();
     }
@@ -440,10 +440,10 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Called when a group is down to one member. After a forced recovery, that member may have lost
-     * log entries that other groups have already acted on. So this method marks the group's copy of
-     * the permissions as outdated. It also skips the transaction numbers that the lost entries may
-     * have used.
+     * Called when a group is down to one member, which may be the result of a forced recovery. Such
+     * a recovery can lose log entries that other groups have already acted on. So this marks the
+     * group's copy of the permissions as outdated, and skips the transaction numbers that lost
+     * entries may have used.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
@@ -451,9 +451,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the cluster version. If this enables cross-group transactions and all other members
-     * were removed, it also skips a range of transaction numbers. The removed members may have
-     * raised the version without this one, and already used those numbers.
+     * Raises the cluster version. Also skips a range of transaction numbers if the new version
+     * enables cross-group transactions and all other members were removed. Those members may have
+     * upgraded without this node, and already used the skipped numbers.
      */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =

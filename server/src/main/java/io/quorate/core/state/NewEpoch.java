@@ -63,7 +63,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
      * @param members the promoted site's members, or the one member left after a majority was lost
      */
     static NewEpoch ofFailover(long ended, Members members) {
-        // Each failover makes revisions jump. Add one maximum jump per failover this group missed.
+        // Skip the revisions that each failover missed by this group could have skipped at most.
         long missed = (members.epoch() - ended - 1) * FAILOVER_JUMP_MAX;
         int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
         long spread = distance * (FAILOVER_JUMP_MAX - FAILOVER_JUMP_MIN) / DISTANCES;

@@ -129,8 +129,8 @@ final class RestoreEpoch {
     }
 
     /**
-     * Keeps the users and roles only in group 1, which owns them. Other groups drop their copy,
-     * because their part of the backup may be newer than group 1's.
+     * Restores the users and roles only in group 1, the metadata group, which owns them. Other
+     * groups drop their copy, because they may have been backed up later than group 1.
      */
     private void restoreAccounts() {
         Optional<Bytes> row = store.meta(AccountTable.KEY);

@@ -71,7 +71,10 @@ record TwoPhaseCommit(
         return NOTHING;
     }
 
-    /** Votes on this group's part. If a lock blocks it, no vote is cast and the leader retries. */
+    /**
+     * Votes on this group's part of a transaction. If a lock blocks that part, casts no vote, and
+     * the leader retries.
+     */
     private Outcome prepare(Command.Prepare prepare) {
         if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
         if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;

@@ -7,7 +7,7 @@ package io.quorate.core.store;
 public enum ColumnFamily {
     /** Maps a key to its current version. A delete removes the row. */
     LATEST,
-    /** A sparse index by key into {@link #CHANGES}, which holds the key's old versions. */
+    /** A sparse index from a key to the rows of {@link #CHANGES} that hold its old versions. */
     HISTORY,
     /** Maps (revision, ordinal) to the changed key and the version that was superseded. */
     CHANGES,

@@ -2,7 +2,7 @@ package io.quorate.core.store;
 
 import io.quorate.core.Bytes;
 
-/** A position in a family's ascending rows, or after the last of them. For one thread at a time. */
+/** A cursor over a column family's rows, in key order. It may be past the end. Not thread-safe. */
 public interface StoreCursor extends AutoCloseable {
 
     /** Skipping this many tombstones costs about as much as starting the scan again after them. */

@@ -45,11 +45,11 @@ public record StoreStats(
     /**
      * The statistics of a column family.
      *
-     * @param name in lower case
-     * @param keys about how many rows it has
-     * @param newFiles the files that are not merged yet
+     * @param name the family's name, in lower case
+     * @param keys the estimated number of rows
+     * @param newFiles the number of level-0 files, which are not compacted yet
      * @param memtableBytes the size of data that is not in files yet
-     * @param compactionPendingBytes about how many bytes have to be rewritten
+     * @param compactionPendingBytes the estimated bytes that compaction has yet to rewrite
      */
     public record Family(
             String name,

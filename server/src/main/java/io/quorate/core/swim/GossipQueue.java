@@ -9,7 +9,7 @@ import java.util.List;
 /** The updates that this member still piggybacks on messages: at most one per member (SWIM 4.1). */
 final class GossipQueue {
 
-    /** Each update is gossiped this factor times log2(n) times, for n members. */
+    /** With n members, each update is gossiped about {@code RETRANSMIT_FACTOR * log2(n)} times. */
     private static final int RETRANSMIT_FACTOR = 3;
 
     private static final class Item {

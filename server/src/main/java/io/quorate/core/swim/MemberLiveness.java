@@ -7,7 +7,7 @@ public enum MemberLiveness {
     ALIVE,
     /** The member has missed a probe, and may still refute the suspicion. */
     SUSPECT,
-    /** The member has not refuted the suspicion in time. It is alive again once it does. */
+    /** The member did not refute the suspicion in time. A later refutation makes it alive again. */
     DEAD;
 
     boolean isSuspectOrDead() {

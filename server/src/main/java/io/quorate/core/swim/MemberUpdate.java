@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers) {
 
-    /** The most members recorded as suspecting one member. More would not shorten its timeout. */
+    /** The most accusers recorded per suspect. More would not shorten the suspicion timeout. */
     static final int ACCUSERS_MAX = 3;
 
     public MemberUpdate {

@@ -5,7 +5,7 @@ import io.quorate.core.NodeId;
 /** An output of {@link Swim}, which its driver carries out. */
 public sealed interface SwimEffect {
 
-    /** Send a message, or drop it if that transport is closed. */
+    /** Send a message over the given transport. Drop the message if that transport is closed. */
     record Send(SwimMessage message, SwimTransport transport) implements SwimEffect {}
 
     /** A member's liveness has changed. It is UNKNOWN at first, and again after its removal. */

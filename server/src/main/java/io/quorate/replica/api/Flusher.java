@@ -1,6 +1,6 @@
 package io.quorate.replica.api;
 
-/** Makes the state machine's applied state durable, off the loop. */
+/** Makes the state machine's applied state durable, without blocking the event loop. */
 public interface Flusher {
 
     /**

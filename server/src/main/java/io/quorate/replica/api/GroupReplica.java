@@ -11,15 +11,15 @@ import java.util.Queue;
 public interface GroupReplica {
 
     /**
-     * Runs one turn: drains all waiting inputs and handles them as a batch. {@code now} is the
-     * loop's monotonic clock, in nanoseconds.
+     * Runs the replica once: takes all waiting inputs and handles them as a batch. {@code now} is
+     * the event loop's monotonic clock, in nanoseconds.
      */
     void turn(long now, Queue<ReplicaInput> inputs);
 
     /**
-     * When the replica needs its next {@link ReplicaInput.Tick}, on the loop's clock. The loop asks
-     * after each turn, and adds a tick to the first turn and to every turn at or after this time.
-     * An early tick does no harm.
+     * When the replica needs its next {@link ReplicaInput.Tick}, on the event loop's clock. The
+     * loop asks after each call of {@code turn}. It passes a tick to the first call, and to every
+     * call at or after this time. An early tick does no harm.
      */
     long wakeNanos();
 
@@ -37,7 +37,7 @@ public interface GroupReplica {
         return true;
     }
 
-    /** Updates the node's site status. Called before a turn if the status has changed. */
+    /** Reports a changed status of this node's site. Called before the replica handles inputs. */
     default void follow(SiteStatus site) {}
 
     /** The commit index that is durable on disk, and so would survive a restart. */

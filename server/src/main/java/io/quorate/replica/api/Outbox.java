@@ -11,9 +11,9 @@ public interface Outbox {
     /** Queues a message, which is sent by the next {@link #flush} at the latest. */
     void send(GroupId group, NodeId to, PeerMessage message);
 
-    /** Sets the members that this node talks to. A replica's first turn begins with this call. */
+    /** Sets the members that this node talks to. Called at the start, and when they change. */
     default void connect(Members members) {}
 
-    /** Sends the messages taken so far, in one batch for each peer. */
+    /** Sends the queued messages, in one batch for each peer. */
     void flush();
 }

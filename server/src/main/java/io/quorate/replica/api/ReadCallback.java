@@ -16,7 +16,7 @@ public interface ReadCallback {
     /** The replica could not serve the read at the required consistency. */
     void failed(Failure failure);
 
-    /** The keys of a linearizable read, which waits for cross-group write locks on any of them. */
+    /** A linearizable read's keys. The read waits while a cross-group transaction locks any. */
     default Optional<KeySpan> keys() {
         return Optional.empty();
     }

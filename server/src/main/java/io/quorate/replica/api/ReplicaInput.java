@@ -25,8 +25,8 @@ import java.util.SortedSet;
 import java.util.function.BiConsumer;
 
 /**
- * An input that reaches a replica between turns: a client request, a peer's message, a tick or a
- * disk result. Every replica handles it, unless it is a {@link ForGroup} or {@link ForRing}.
+ * An input that is queued for a replica: a client request, a peer's message, a tick or a disk
+ * result. Both kinds of replica handle it, unless it is a {@link ForGroup} or {@link ForRing}.
  */
 public sealed interface ReplicaInput {
 
@@ -109,8 +109,8 @@ public sealed interface ReplicaInput {
     record Drain() implements ReplicaInput {}
 
     /**
-     * All members have confirmed that this node did not lose its disk: none knew it with another
-     * data directory. A new group may now hold its first election at once.
+     * All members have confirmed that none of them knew this node with another data directory, so
+     * it has not lost its disk. A new group may now hold its first election at once.
      */
     record Accepted() implements ForGroup {}
 
@@ -153,7 +153,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A two-phase commit step. Accepted even under overload, since locks wait for it to finish. */
+    /** A two-phase commit step. Accepted even under overload, or keys would stay locked. */
     record TxnStep(Write write) implements ForGroup {}
 
     record Change(MembershipChange change, ChangeCallback callback) implements Request, ForGroup {}
@@ -181,8 +181,8 @@ public sealed interface ReplicaInput {
     record ReadAtRevision(long revision, ReadCallback callback) implements ReadRequest {}
 
     /**
-     * A read of this node's current state, once it has applied a revision (at least 1). Fails with
-     * {@link Failure.FutureRevision} if no write has made that revision yet.
+     * Reads this node's state once the node has applied {@code revision}, which must be at least 1.
+     * Fails with {@link Failure.FutureRevision} if no write has created that revision yet.
      */
     record ReadAtLeast(long revision, ReadCallback callback) implements ReadRequest {}
 
@@ -219,18 +219,19 @@ public sealed interface ReplicaInput {
     record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ForGroup {}
 
     /**
-     * A request to compare the members' state digests. The replica calls back once, on its loop:
-     * after the comparison, or at once if it cannot wait for one.
+     * A request to compare the members' state digests. The callback runs once, on the event loop,
+     * after the comparison. It runs at once if too many callers wait, or if this replica's state is
+     * corrupt and awaits a snapshot.
      */
     record CheckDigests(BiConsumer<DigestStatus, ReplicaPosition> callback) implements ForGroup {}
 
-    /** The store read a page of the history that is to be purged. */
+    /** The result of reading one page of old versions from the store, in order to purge them. */
     record HistoryRead(PurgePageResult read) implements ForGroup {}
 
     /** A signal for a watch, such as that its client is ready or has closed it. */
     record FromWatch(WatchSignal signal) implements ForGroup {}
 
-    /** Passes group 1's current users and roles to another group on this node. */
+    /** Passes the metadata group's current users and roles to another group on this node. */
     record RightsUpdate(Accounts accounts) implements ForGroup {}
 
     /** A request to a quorum keyspace. */

@@ -4,7 +4,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.replica.history.HistoryStatus;
 
 /**
- * A replica's status after a turn.
+ * A replica's status at the end of an event loop iteration.
  *
  * @param revision the revision of its state machine
  * @param requestsInFlight client requests that wait for a response

@@ -50,8 +50,8 @@ public interface WriteCallback {
     default void leadershipEnded() {}
 
     /**
-     * The write's ordering token. Writes with equal tokens enter the log in the order of their
-     * arrival, even if one of them has to wait for a lock.
+     * An object that identifies a sequence of ordered writes. Writes that return equal objects
+     * enter the log in the order of their arrival, even if one of them has to wait for a lock.
      */
     default Object order() {
         return this;

@@ -164,7 +164,7 @@ public final class CorruptionChecker implements Timed {
         return rows == RowStatus.SUSPECT || rows == RowStatus.CORRUPT;
     }
 
-    /** Whether the state is corrupt, and applies no entries until a snapshot replaces it. */
+    /** Whether the state is corrupt, so no entries are applied until a snapshot replaces it. */
     public boolean awaitsReplacement() {
         return !majority.isEmpty();
     }
@@ -290,8 +290,8 @@ public final class CorruptionChecker implements Timed {
         requestThrottle.reset();
         applyVerdict();
         if (wasHealthy && !isHealthy()) quarantine();
-        // Send no digest of a state that awaits replacement. It may be replaced before the report
-        // commits, and the new state would then be judged by the old digest.
+        // Report no digest while this state is waiting to be replaced by a snapshot. If that
+        // happened before the report commits, the new state would be judged by the old digest.
         if (!awaitsReplacement()) sendReport(index);
         notifyWaiters();
     }

@@ -35,7 +35,7 @@ final class RepairSources {
         return majority.contains(member) || substitutes.contains(member);
     }
 
-    /** The next member to ask for a snapshot. Members with the majority's state hash take turns. */
+    /** The next member to ask for a snapshot: round-robin over those with the majority's hash. */
     NodeId next(SortedSet<NodeId> majority) {
         NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
         lastRequested = Optional.of(next);

@@ -26,7 +26,7 @@ final class ReportCollector {
         claims.put(node, claim);
     }
 
-    /** The digest reports to log, one per member. A member that sent none is marked missing. */
+    /** One digest report per member, for the replicated log. Absent reports are marked missing. */
     DigestReports of(Members members) {
         List<DigestReport> all = new ArrayList<>();
         for (Member member : members.members()) {

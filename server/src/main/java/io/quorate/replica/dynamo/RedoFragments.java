@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * Splits a large {@link RedoRecord} into several journal entries, and joins them again. A row can
- * have 7 MiB, but a journal with small segments limits entries to 2 MiB. If a crash keeps only the
- * first fragments, they are ignored.
+ * be 7 MiB, but a journal with small segments limits entries to 2 MiB. If a crash loses the end of
+ * a split record, its surviving fragments are ignored.
  */
 public final class RedoFragments {
 
@@ -21,7 +21,7 @@ public final class RedoFragments {
 
     private final List<Bytes> open = new ArrayList<>();
 
-    /** Splits a redo record, or returns it whole if it fits. Results use exact-size arrays. */
+    /** Splits a redo record that exceeds {@code bytesMax}. Each result has an exact-size array. */
     static List<Bytes> split(Bytes redo, int bytesMax) {
         if (redo.size() <= bytesMax) return List.of(Bytes.wrap(redo.toArray()));
         List<Bytes> fragments = new ArrayList<>();

@@ -110,9 +110,9 @@ public final class RedoRecord {
     }
 
     /**
-     * Deletes the hints (writes kept for hinted handoff) for one replica. It uses range deletes
-     * where possible, because a scan of the hints must step over each single RocksDB tombstone, but
-     * skips a deleted range at once. These deletes may come last in the batch, because no batch
+     * Deletes the hints (writes kept for hinted handoff) for one replica. Long runs of hints get a
+     * range delete: later scans skip a deleted range at once, but must step over RocksDB's single
+     * tombstones one by one. It is safe to put these deletes last in the batch, because no batch
      * both adds and deletes the same hint.
      */
     private void dropHints(int seat, DotSet dots) {

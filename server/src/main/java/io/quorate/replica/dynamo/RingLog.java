@@ -43,8 +43,8 @@ final class RingLog {
     private final List<JournalRecord> beforeNext = new ArrayList<>();
 
     /**
-     * The last index written before this process started. The journal numbers this process's writes
-     * from 1, so write n holds the entry at this index plus n.
+     * The last log index written before this process started. Each journal write since then holds
+     * one entry, and is numbered from 1. So write n holds the entry at {@code recoveredIndex + n}.
      */
     private final long recoveredIndex;
 

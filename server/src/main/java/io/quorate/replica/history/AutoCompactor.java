@@ -16,7 +16,7 @@ public final class AutoCompactor {
 
     /**
      * How many times per retention period the current revision is marked with its time. Compaction
-     * by age cuts only at these marks, so history may be kept one interval too long.
+     * by age cuts only at marks, so history may be kept longer by the time between two marks.
      */
     private static final int MARKS = 32;
 

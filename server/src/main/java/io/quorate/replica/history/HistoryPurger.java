@@ -31,7 +31,7 @@ public final class HistoryPurger implements Timed {
     private long notBeforeNanos = Long.MIN_VALUE;
     private long rows;
 
-    /** {@code reads} reads a page outside the event loop. {@link #onPageRead} gets the result. */
+    /** {@code reads} must read a page off the event loop, and pass it to {@link #onPageRead}. */
     public HistoryPurger(
             KeyValueMachine state, Consumer<PurgePageRequest> reads, HistoryLimits limits) {
         this.state = state;

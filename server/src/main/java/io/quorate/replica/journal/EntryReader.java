@@ -47,11 +47,11 @@ final class EntryReader {
     }
 
     /**
-     * Reads entries from an extent (a byte range of a segment) into a list, in order. It stops
-     * after index {@code to} or at the byte limit, but reads at least one.
+     * Reads entries from an extent (a byte range of a segment) into a list, in order. Stops after
+     * index {@code to} or at the byte limit. An empty list always gets at least one entry.
      *
-     * @param bytesMax the limit on the added bytes, by {@link Entry#bytes}
-     * @return the bytes left, or -1 if they were used up
+     * @param bytesMax the most bytes to add, as measured by {@link Entry#bytes}
+     * @return how much of {@code bytesMax} is left, or -1 if the limit stopped the read
      */
     private long read(
             GroupId group, Extent extent, long from, long to, long bytesMax, List<Entry> into)

@@ -54,7 +54,7 @@ final class GroupIndex {
 
     private int openExtentBytes;
 
-    /** The highest index ever written. An entry above it cannot overwrite another. */
+    /** The highest log index ever written. A new entry with a higher index overwrites nothing. */
     private long highest;
 
     /** {@code hole} is the lost part of the journal that may have held records of this group. */

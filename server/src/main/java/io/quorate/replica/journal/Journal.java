@@ -97,8 +97,8 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Registers the groups that the node hosts, and removes deleted ones. Call this before {@link
-     * #recovered}. Then, if the journal has lost batches, every group learns of the loss, even a
-     * group with no records left.
+     * #recovered}, so that every group is told if the journal has lost batches, even a group with
+     * no records left.
      *
      * @param roster the node's stored list of groups
      * @throws JournalCorruptException if the journal has a group that is newer than that list

@@ -25,7 +25,7 @@ public final class JournalCorruptException extends Exception {
                 "journal file " + file + ", offset " + offset + ": " + what + ". " + WHAT_TO_DO);
     }
 
-    /** The journal is empty, although the state machine has entries. */
+    /** The error for an empty journal whose group's state machine has already applied entries. */
     static JournalCorruptException lost(GroupId group, LogId base) {
         return because(
                 "it is empty, although the state machine of group %s has applied %s entries: the"

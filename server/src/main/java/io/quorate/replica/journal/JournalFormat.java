@@ -97,34 +97,40 @@ final class JournalFormat {
 
     static final int RECORD_GROUP = 8;
 
-    /** A promise (term and vote) record. Body: round (8), then the node's name, if any. */
+    /**
+     * A promise (term and vote) record. Body: the term or ballot round (8 bytes), then the name of
+     * the node voted for, if any.
+     */
     static final byte PROMISE = 1;
 
     /** A log entry record. Body: index (8), term (8), payload. */
     static final byte ENTRY = 2;
 
-    /** A record that truncates the log's suffix. Body: the first deleted index (8). */
+    /** A record that truncates the log's suffix. Body: the first deleted index (8 bytes). */
     static final byte TRUNCATE_SUFFIX = 3;
 
     /**
-     * A compaction point record. Body: the last index that is no longer needed (8), optionally
-     * followed by a Raft group's commit index (8). Earlier releases ignore that field, but would
-     * reject a new kind of record.
+     * A compaction point record. Its body is the last index that is no longer needed, optionally
+     * followed by a Raft group's commit index; each has 8 bytes. The commit index shares this
+     * record because earlier releases ignore an extra field, but would reject a new kind of record.
      */
     static final byte COMPACTION_POINT = 4;
 
-    /** A record of the oldest segment still needed. Body: its number (8). The group is 0. */
+    /**
+     * A record that names the oldest segment still needed. Its body is the 8-byte segment number.
+     * Its group field is 0.
+     */
     static final byte OLDEST_SEGMENT = 5;
 
     /** A record that restarts a group's log after an entry. Body: its index (8) and term (8). */
     static final byte REBASE = 6;
 
     /**
-     * A record that says that the groups' logs continue after journal batches were lost. Its body
+     * A record that marks where the groups' logs resume after journal batches were lost. Its body
      * has two 8-byte fields: the sequence number of the last batch before the loss, and the highest
-     * term or ballot that the lost batches may have promised. Its group field is 0. Log records
-     * between that last batch and this record are ignored. This record is in a segment's first
-     * batch, so that the segment's later batches are never read without it.
+     * term or ballot that the lost batches may have promised. Its group field is 0. Replay ignores
+     * the log records between the loss and this record. This record is always in a segment's first
+     * batch, so replay reads it before the rest of that segment.
      */
     static final byte RESUMED = 7;
 
@@ -150,8 +156,8 @@ final class JournalFormat {
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
     /**
-     * A node that grants a leader lease promises not to vote for a while. This duration is assumed
-     * if the journal's record of the promise has none. It is the usual election timeout.
+     * How long a node is assumed to have promised not to vote when it granted a leader lease, if
+     * the journal record gives no duration. Equals the usual election timeout.
      */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
@@ -178,11 +184,11 @@ final class JournalFormat {
     }
 
     /**
-     * Encodes the {@link #RECORD_QUIET} field, rounding up. The field holds the length of the
-     * leader leases that this node may have granted. During such a lease, the node votes for no
-     * other leader.
+     * Encodes a duration for the {@link #RECORD_QUIET} field, rounding up. It is the duration of
+     * the leader leases that this node may have granted. While such a lease lasts, the node votes
+     * for no other leader.
      *
-     * @param quietNanos at most an hour and a half
+     * @param quietNanos the duration; at most an hour and a half
      */
     static short quiet(long quietNanos) {
         return (short) (1 + (quietNanos + QUIET_UNIT_NANOS - 1) / QUIET_UNIT_NANOS);
@@ -229,7 +235,7 @@ final class JournalFormat {
         return bytes;
     }
 
-    /** A record's encoded size in bytes; for a record with several log entries, their total. */
+    /** A record's encoded size in bytes. For a record of log entries, the sum of their sizes. */
     static long recordsBytes(JournalRecord durable) {
         return switch (durable) {
             case JournalRecord.Rebased _ -> RECORD_HEADER_BYTES + 16;

@@ -38,9 +38,9 @@ final class JournalIndex {
     private Optional<Long> holeAfterSequence = Optional.empty();
 
     /**
-     * A gap of lost batches in the journal. Set only while replay reads the first checkpoint after
-     * the gap. Any group that replay first meets in that checkpoint is marked with the gap. The
-     * checkpoint lists all groups that the node had then, so a later group has lost nothing.
+     * The gap that lost batches left in the journal. Present only while replay reads the first
+     * checkpoint after the gap. That checkpoint lists all groups that the node had then, so each
+     * group in it is marked as possibly missing records. A group created later has lost nothing.
      */
     private Optional<JournalHole> hole = Optional.empty();
 
@@ -55,20 +55,21 @@ final class JournalIndex {
     }
 
     /**
-     * The sequence number of the last journal batch before a gap that corruption left. Empty if
-     * there is no gap, or once the groups have resumed their logs from that batch.
+     * If corruption destroyed journal batches, the sequence number of the last batch before the
+     * gap. Empty if there is no gap, or once a RESUMED record has shown that the logs continue
+     * after it.
      */
     Optional<Long> holeAfterSequence() {
         return holeAfterSequence;
     }
 
-    /** Whether the journal has lost no entries that any group may have acknowledged. */
+    /** Whether the journal is intact: no group has lost entries that it may have acknowledged. */
     boolean isComplete() {
         if (holeAfterSequence.isPresent()) return false;
         return logs.values().stream().allMatch(log -> log.hole.isEmpty());
     }
 
-    /** The index of a group's log, which is created empty if the group is unknown. */
+    /** The in-memory index of a group's log. Creates an empty one if the group is unknown. */
     GroupIndex of(GroupId group) {
         return logs.computeIfAbsent(group, absent -> new GroupIndex(hole));
     }

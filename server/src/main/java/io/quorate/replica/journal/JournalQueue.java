@@ -35,7 +35,7 @@ public final class JournalQueue {
         /** Let the journal discard a group's entries up to an index. */
         record Release(GroupId group, long index) implements Request {}
 
-        /** Drops all records of a group that the node no longer hosts. The group's last request. */
+        /** Drops all records of a group that has left this node. No request for it may follow. */
         record RemoveGroup(GroupId group) implements Request {}
     }
 

@@ -38,7 +38,7 @@ final class JournalRecovery {
             int crc,
             List<String> holes) {}
 
-    /** The most corrupt places that are reported. A disk with more is unusable anyway. */
+    /** The limit on how many corrupt spots are reported. A disk with more is unusable anyway. */
     private static final int HOLES_LISTED_MAX = 16;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10);
@@ -245,7 +245,7 @@ final class JournalRecovery {
         }
     }
 
-    /** The offset of the first word that is not zero, or the end. Most of a segment is zeros. */
+    /** The offset of the first non-zero 8-byte word, or {@code end}. Segments are mostly zeros. */
     private int notZero(int from, int end) throws IOException {
         for (int offset = from; offset < end; offset += ZEROS.capacity()) {
             int length = Math.min(ZEROS.capacity(), end - offset);
@@ -299,8 +299,8 @@ final class JournalRecovery {
 
     /**
      * Removes the temporary files, torn tail and obsolete segments that a power cut has left. Runs
-     * after all checks have passed. Segments are deleted last: the journal write that made them
-     * obsolete may be durable only after the tail is repaired.
+     * after all checks have passed. Segments are deleted last, because the record that made them
+     * obsolete may not be on disk until repairing the tail has rewritten the last batch.
      */
     private void cleanUp() throws IOException {
         for (String tempFile : tempFiles) disk.delete(tempFile);

@@ -8,7 +8,7 @@ import java.util.List;
 /** Receives the journal's results. Methods run on the journal's thread, and must only enqueue. */
 public interface JournalResponses {
 
-    /** A group's writes up to this ticket are fsynced. Earlier tickets get no call of their own. */
+    /** A group's writes up to this sequence number are fsynced. One call may cover many writes. */
     void persisted(GroupId group, long ticket);
 
     /** The response to a fetch; empty if the journal lacks the first requested entry. */

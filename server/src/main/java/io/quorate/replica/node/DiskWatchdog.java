@@ -23,7 +23,7 @@ final class DiskWatchdog {
      */
     private static final int MISSED_CHECKS_MAX = 4;
 
-    /** For each group that waits for an fsync, the ticket of its last write. */
+    /** For each group that waits for an fsync, the sequence number of its last journal write. */
     private final SortedMap<GroupId, Long> waiting = new TreeMap<>();
 
     private boolean isArmed;

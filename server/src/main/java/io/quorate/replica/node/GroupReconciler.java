@@ -37,7 +37,7 @@ public final class GroupReconciler {
     /** The least time between two reconciliations. */
     private static final long RECONCILE_NANOS = 100_000_000;
 
-    /** The node, which opens and closes replicas for the reconciler. */
+    /** The reconciler's interface to its node, through which it opens and closes replicas. */
     public interface Host {
 
         /**
@@ -89,7 +89,10 @@ public final class GroupReconciler {
         scheduler.alsoCount(txns::callers);
     }
 
-    /** Starts managing a consensus group. Register group 1 before the first reconciliation. */
+    /**
+     * Starts managing a consensus group. Group 1 (the metadata group) must be registered before the
+     * first reconciliation runs.
+     */
     public void register(GroupId group, Engine engine, KeyValueMachine state) {
         groups.put(group, new ManagedGroup(group, engine, state, scheduler));
         txns.register(group, engine.view(), state);
@@ -159,9 +162,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Opens and closes this node's replicas to match each new version of the keyspace directory. If
-     * the cluster has standby sites, a version is followed only after the commit index on disk has
-     * reached its log entry. Until then, promoting a standby site could still roll the version
+     * Opens and closes this node's replicas to match each new version of the keyspace directory.
+     * With standby sites, it first waits until the log entry that made the version is covered by
+     * the commit index on disk. Until then, promoting a standby site could still roll that entry
      * back.
      */
     private void followDirectory() {
@@ -182,8 +185,8 @@ public final class GroupReconciler {
 
     /**
      * Whether a member is healthy in all groups that use cross-group transactions. Only such a
-     * member should lead any of these groups. The reason is that two-phase commit makes a leader
-     * read its own node's replicas of the other groups.
+     * member should lead any of them, because in two-phase commit a group's leader reads the other
+     * groups' state from the replicas on its own node.
      */
     private boolean seesTransactions(NodeId member) {
         return groups.values().stream()

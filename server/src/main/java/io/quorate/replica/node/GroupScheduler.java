@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 
 /**
  * Schedules a node's replicas on the event loop, each with its own mailbox, and limits their
- * requests on overload. A replica gets a turn when it has input or its timer is due, first come,
- * first served. So idle groups cost nothing, and a busy one cannot starve the others.
+ * requests on overload. A replica runs when it has input or its timer is due, first come, first
+ * served. So idle groups cost nothing, and a busy one cannot starve the others.
  */
 public final class GroupScheduler implements Mailboxes {
 
@@ -85,7 +85,7 @@ public final class GroupScheduler implements Mailboxes {
     /**
      * @param requestsMax how many client requests may wait or be in flight, in all groups together
      * @param clock monotonic, in nanoseconds
-     * @param turnDurations receives the duration of each turn
+     * @param turnDurations receives how long each run of one replica took, in nanoseconds
      */
     public GroupScheduler(int requestsMax, LongSupplier clock, LongConsumer turnDurations) {
         this.requestsMax = requestsMax;
@@ -303,9 +303,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Raises that count
-     * by one for each replica, until the replica runs again. So the count cannot reach 0 before
-     * every replica has reported the work that it still owes its peers.
+     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Each replica
+     * counts as one extra request until it next runs. So the shutdown cannot proceed before every
+     * replica has reported the work that it still owes its peers.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));
@@ -335,7 +335,7 @@ public final class GroupScheduler implements Mailboxes {
         return requests + requestsElsewhere.getAsInt();
     }
 
-    /** Adds requests waiting outside the replicas, such as open transactions, to the total. */
+    /** Makes the request count include requests outside the replicas, such as open transactions. */
     void alsoCount(IntSupplier waiting) {
         requestsElsewhere = waiting;
     }
@@ -372,7 +372,7 @@ public final class GroupScheduler implements Mailboxes {
         return slot != null && slot.replica.isStateTrusted();
     }
 
-    /** A group's commit index that is durable on this node's disk. */
+    /** A group's commit index, as far as this node has stored it on disk. */
     long durableCommit(GroupId group) {
         return slots.get(group).replica.durableCommit();
     }

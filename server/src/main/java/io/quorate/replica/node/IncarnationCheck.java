@@ -23,9 +23,9 @@ public final class IncarnationCheck {
 
     /**
      * Returns a node's known incarnation (data directory id) if it differs from the one presented.
-     * The known incarnation comes from the membership in the log, even if uncommitted, because a
-     * leader has seen it. If the log has none, it is the one that this node recorded at first
-     * contact.
+     * The known id is the one in the log's membership. An uncommitted membership counts too,
+     * because a leader has seen that id. If the log has no id for the node, the known id is the one
+     * that this node recorded at first contact.
      */
     public static Optional<Long> conflictingIncarnation(
             Members members, NodeId node, long incarnation, PeerIncarnations known) {

@@ -85,14 +85,14 @@ public final class LostDiskGuard {
         confirmIfAllAccepted();
     }
 
-    /** Records that a peer accepted this node's data directory id: it suspects no lost disk. */
+    /** Records that a peer accepted this node's data directory id, and so suspects no lost disk. */
     public void accepted(long nowNanos, NodeId by) {
         if (status instanceof DataDirStatus.Confirmed) return;
         acceptedBy.add(by);
         if (firstAcceptedNanos.isEmpty()) firstAcceptedNanos = Optional.of(nowNanos);
         if (status.equals(new DataDirStatus.Refused(by))) setStatus(new DataDirStatus.New());
-        // A node that joins a running cluster stops waiting for peers to accept its data directory.
-        // That is safe: the node has no vote yet, and gets its log from a leader.
+        // A node that joins a running cluster need not wait for more peers to accept its data
+        // directory. That is safe: the node has no vote yet, and gets its log from a leader.
         if (status instanceof DataDirStatus.New && members.isEmpty())
             setStatus(new DataDirStatus.Unconfirmed());
         confirmIfAllAccepted();
@@ -113,9 +113,8 @@ public final class LostDiskGuard {
 
     /**
      * Handles a peer's report that this node was removed from the cluster. If this node's own log
-     * does not show the removal, the node must have lost its disk. It then stays out of the
-     * cluster. Otherwise, members that also lost their disks could elect this node and form a
-     * second cluster.
+     * does not show the removal, the node must have lost its disk, so it stays out of the cluster.
+     * If it took part, members that also lost their disks could elect it and form a second cluster.
      */
     public void removed(NodeId by) {
         if (!members.isRemoved(self)) refused(by);

@@ -30,7 +30,7 @@ import java.util.Set;
  */
 final class ManagedGroup implements ChangeCallback, WriteCallback {
 
-    /** The time without a leader after which a group counts as unreachable: many elections long. */
+    /** A group counts as unreachable after this long without a leader: time for many elections. */
     private static final long LEADERLESS_NANOS_MAX = 5_000_000_000L;
 
     final GroupId group;
@@ -110,7 +110,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
                 && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
     }
 
-    /** Transfers leadership to one of these nodes that is a caught-up voter and not removed. */
+    /** Transfers leadership to a connected, caught-up voter that the cluster has not removed. */
     void transferToAny(Members cluster, Set<NodeId> connected) {
         List<NodeId> candidates = new ArrayList<>(engine.view().members().nextVoters());
         candidates.removeIf(

@@ -25,9 +25,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Reconciles a node's rings (quorum keyspaces) with group 1. It tells each ring's replica its
- * current configuration and the voters, and forwards the replicas' change requests to the leader of
- * group 1. A replica repeats its request until the change has happened.
+ * Keeps a node's rings (quorum keyspaces) in sync with group 1, the metadata group. It tells each
+ * ring's replica the ring's current configuration and the cluster's voters. It also forwards a
+ * replica's request to change its ring to the leader of group 1. The replica repeats that request
+ * until the change has happened.
  */
 public final class RingReconciler {
 
@@ -57,7 +58,7 @@ public final class RingReconciler {
     /**
      * Begins to manage a ring whose replica has just been registered.
      *
-     * @param replicaRing the newest version that the replica knows
+     * @param replicaRing supplies the newest ring configuration that the replica knows
      */
     public void register(GroupId ring, Outbox outbox, Supplier<Ring> replicaRing) {
         views.put(ring, new RingView(outbox, replicaRing));
@@ -141,7 +142,7 @@ public final class RingReconciler {
         }
         if (view.ringVersion != ring.version()) {
             view.ringVersion = ring.version();
-            // A removed member stays connected until it has transferred its rows.
+            // Stay connected to a removed member until it has handed off its rows.
             view.outbox.connect(Members.withoutAddresses(ring.holders(), List.of()));
             update(group, new ClusterUpdate.RingChanged(ring));
         }
@@ -169,8 +170,8 @@ public final class RingReconciler {
         Directory current = firstGroup.state.directory();
         // Place no replica on a new member until group 1's log records that member's zone.
         if (!current.zones().equals(groups.zones())) return;
-        // Wait while the local replica's ring is newer than group 1's directory. Otherwise the
-        // directory would give the same version number to two different ring configurations.
+        // Wait while the local replica has a newer ring version than the metadata group (group 1).
+        // Otherwise that group would give one version number to two ring configurations.
         if (aheadOfDirectory(ring).isPresent()) return;
         Directory changed = current.after(command, firstGroup.state.members().orElse(Members.NONE));
         if (firstGroup.engine.view().leads() && changed.version() > current.version())

@@ -15,9 +15,9 @@ final class TimeoutSlack {
     static final long DELAY_NANOS_MIN = 100_000_000;
 
     /**
-     * When the event loop is delayed, the election timeout is extended by this multiple of the
-     * delay. It is more than 1 because peers are delayed too, and because an idle node notices only
-     * some of its own delays.
+     * When the event loop is delayed, the election timeout is extended by this factor times the
+     * delay. The factor exceeds 1 because peers are delayed too, and because an idle node notices
+     * only some of its own delays.
      */
     private static final int DELAYS_PER_SLACK = 4;
 
@@ -61,7 +61,7 @@ final class TimeoutSlack {
         return pauses;
     }
 
-    /** Extends the election timeout if it has fired twice in quick succession in one group. */
+    /** Called when a group's election timeout fires. Extends it if it also fired shortly before. */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

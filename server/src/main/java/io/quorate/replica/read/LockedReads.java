@@ -20,7 +20,10 @@ final class LockedReads implements Timed {
     /** The longest lock wait: below the client's timeout, so the client gets a specific error. */
     static final long WAIT_NANOS_MAX = 750_000_000;
 
-    /** How long a read blocked by locks waits before each request for a {@link ReadBarrier}. */
+    /**
+     * While reads are blocked by locks, a {@link ReadBarrier} is sent at this interval. It asks the
+     * leader to delay new locks on a read's keys.
+     */
     static final long BARRIER_NANOS = 20_000_000;
 
     /**

@@ -33,8 +33,9 @@ public final class ReadQueue implements Timed {
     private long lastTicket;
 
     /**
-     * The state contains every write that was acknowledged before this local monotonic time. It is
-     * when this node requested the last read index that the state has reached; empty if none.
+     * The state contains every write that was acknowledged before this local monotonic time. The
+     * time is when this node requested its latest read index that is now applied; empty if there is
+     * none.
      */
     private OptionalLong freshAsOfNanos = OptionalLong.empty();
 

@@ -5,7 +5,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
 
-/** A read at a revision that this node has applied, but may have compacted since. */
+/** A read at an already applied revision. It fails if this node has compacted that revision. */
 record RevisionRead(long revision, ReadCallback callback) implements ReadCallback {
 
     @Override

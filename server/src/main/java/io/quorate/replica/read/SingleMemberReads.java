@@ -21,9 +21,9 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Records the last log index when this member first becomes leader. Before its restart, the
-     * member cannot have applied entries beyond that index. The index cannot be recorded sooner,
-     * because a Paxos member learns where the log ends only when it leads.
+     * Records the last log index when this member first becomes leader after it starts. That index
+     * is an upper bound on what the member applied before its restart. It cannot be recorded
+     * sooner, because a Paxos member learns where the log ends only when it leads.
      */
     public void turnEnds() {
         if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {

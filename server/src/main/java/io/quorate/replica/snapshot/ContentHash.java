@@ -31,7 +31,7 @@ public final class ContentHash {
         digest.update(content.array(), content.arrayOffset(), content.size());
     }
 
-    /** The hash of all added bytes. The next bytes begin another hash. */
+    /** Returns the hash of all added bytes, and resets this object for a new hash. */
     public Bytes finish() {
         return Bytes.wrap(digest.digest());
     }

@@ -33,7 +33,7 @@ public final class NearbySource {
     private OptionalLong offeredNanos = OptionalLong.empty();
     private OptionalLong preparingNanos = OptionalLong.empty();
 
-    /** The log index of the last snapshot offered by another site that was allowed to proceed. */
+    /** The log index of the last snapshot from another site that this node stopped deferring. */
     private long admittedIndex = -1;
 
     public NearbySource(SnapshotLimits limits) {

@@ -2,7 +2,7 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.NodeId;
 
-/** A snapshot event for the operator. Sizes refer to its files; times are in nanoseconds. */
+/** A snapshot event for the operator. Sizes count the snapshot's files; times are in ns. */
 public sealed interface SnapshotEvent {
 
     record Taken(long index, long bytes, int files) implements SnapshotEvent {}

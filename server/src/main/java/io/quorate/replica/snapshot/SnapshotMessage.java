@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  */
 public sealed interface SnapshotMessage extends PeerMessage {
 
-    /** An upper estimate of a message's size beside its content, in bytes. */
+    /** An upper estimate of the bytes that a message takes in addition to its content. */
     int OVERHEAD_BYTES = 96;
 
     @Override
@@ -71,7 +71,7 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     enum Outcome {
-        /** The receiver durably has everything that the snapshot covers, from whatever source. */
+        /** The receiver has the snapshot's state on disk, from this transfer or another source. */
         HELD,
         /** The receiver could not install the snapshot: it is corrupt, or there is no space. */
         FAILED

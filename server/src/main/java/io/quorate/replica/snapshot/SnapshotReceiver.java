@@ -61,8 +61,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * The receiver gives up if a sender keeps repeating its offer but sends no chunk. That timeout
-     * is this multiple of the timeout for a sender that sends nothing at all.
+     * The timeout for a sender that keeps repeating its offer but sends no chunk. It is given as a
+     * multiple of the timeout for a sender that is completely silent.
      */
     private static final int STARVED_SILENCES = 10;
 
@@ -239,8 +239,9 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Handles a full disk: deletes the partial snapshot, and delays offers. The sender is not told,
-     * because it would take a new snapshot, which would not fit either.
+     * Handles a full disk: deletes the partial snapshot, and accepts no snapshot offer for a while.
+     * The sender is not told of the failure, or it would take a new snapshot that would not fit
+     * either.
      */
     public void noSpace(long nowNanos, SnapshotResult.NoSpace result) {
         if (phase == Phase.IDLE || !result.snapshot().equals(id)) return;

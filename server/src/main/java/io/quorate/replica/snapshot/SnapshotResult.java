@@ -12,7 +12,7 @@ public sealed interface SnapshotResult {
     /** A snapshot was taken; empty if there is no space for one. */
     record Taken(Optional<Manifest> manifest) implements SnapshotResult {}
 
-    /** A chunk was read; empty if the snapshot is not there or cannot be read. */
+    /** A chunk read has ended. The content is empty if the snapshot is missing or unreadable. */
     record Read(long ticket, Optional<Bytes> content) implements SnapshotResult {}
 
     /** The disk is ready for chunks. {@code received} counts each file's bytes already here. */

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Sends snapshots to members that lag too far for the log, as Raft's InstallSnapshot does. When a
- * member needs one, it takes a snapshot and offers it until the member responds. Then it sends the
- * chunks that the member requests, at a bounded rate. One snapshot serves all members that need
- * one, as long as the journal continues from its end.
+ * Sends snapshots to members that lag too far to catch up from the log, like Raft's
+ * InstallSnapshot. The sender takes a snapshot and offers it until the member responds. Then it
+ * sends the chunks that the member requests, at a bounded rate. One snapshot serves all members
+ * that need one, as long as the journal still has all entries after that snapshot.
  */
 public final class SnapshotSender {
 
@@ -265,7 +265,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** Sends a chunk that was read. If the snapshot cannot be read, it is not used any more. */
+    /** Sends a chunk read from disk. If the read failed, drops the snapshot and its transfers. */
     public void read(SnapshotResult.Read result) {
         ChunkRead chunkRead = chunkReads.remove(result.ticket());
         if (chunkRead == null || current.isEmpty()) return;
@@ -371,9 +371,10 @@ public final class SnapshotSender {
     }
 
     /**
-     * The journal must keep all entries after this index, so that receivers can continue from the
-     * snapshot. Long.MAX_VALUE if there is no snapshot. The entries are needed from the snapshot's
-     * start until its release, because a receiver that restarts asks for the snapshot again.
+     * The index after which the journal must keep all entries, so that receivers can continue from
+     * the snapshot; Long.MAX_VALUE if there is no snapshot. The entries are kept for as long as the
+     * snapshot is being taken or held, because a receiver that restarts asks for the snapshot
+     * again.
      */
     public long neededIndex() {
         if (isTaking) return takenFromIndex;

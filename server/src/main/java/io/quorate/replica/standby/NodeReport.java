@@ -33,8 +33,8 @@ public record NodeReport(
      * How much of one group's log this node would keep if its standby site became the primary.
      *
      * @param index the last entry that the node has applied
-     * @param lagMillis the node's lag: it has every write older than this; empty if unknown
-     * @param checksums detect partly applied transactions; see {@link TxnTable#checksums}
+     * @param lagMillis the node has every write older than this many milliseconds; empty if unknown
+     * @param checksums used to detect partly applied transactions; see {@link TxnTable#checksums}
      * @param committed the open transactions that the group has decided to commit
      */
     public record Cut(
@@ -66,9 +66,9 @@ public record NodeReport(
     }
 
     /**
-     * This group's prepared part of a cross-group transaction. This group keeps one {@link
-     * TxnTable#checksums checksum} per other group, over the transactions that wrote in both
-     * groups. A commit adds {@code hash} to the checksum of each group in {@code writers}.
+     * This group's prepared part of a cross-group transaction. If the transaction commits, this
+     * group adds {@code hash} to the {@link TxnTable#checksums checksum} that it keeps for each
+     * group in {@code writers}. Such a checksum covers the transactions that wrote in both groups.
      */
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 

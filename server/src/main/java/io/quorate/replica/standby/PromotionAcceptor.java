@@ -147,8 +147,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // A node that has promised to take part in a site promotion must not lead. But a group's
-        // only voter never steps down, so restart it. After the restart it does not campaign.
+        // Once this node has promised to join a site promotion, it must not lead. A group's only
+        // voter never steps down, so restart such a node. It does not campaign after the restart.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

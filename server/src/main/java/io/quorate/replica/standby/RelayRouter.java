@@ -48,7 +48,7 @@ final class RelayRouter {
 
     private record Path(NodeId relay, NodeId receiver) {}
 
-    /** The messages queued for one remote node. Their order is kept per receiver and group. */
+    /** The messages queued for one remote node. They stay in order for each receiver and group. */
     private final class Batch {
         final List<Relayed.Item> items = new ArrayList<>();
         long bytes;
@@ -112,8 +112,8 @@ final class RelayRouter {
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
     /**
-     * For each receiver that has not acknowledged its messages: when this node learned that the
-     * relay node had those messages.
+     * When this node learned that a receiver's messages had reached the relay node. Covers only
+     * receivers that have not yet acknowledged their messages.
      */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 

@@ -80,8 +80,9 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     }
 
     /**
-     * For each group, the last revision that survives a site promotion by this plan. Omits a group
-     * if the node whose log survives has not reported a revision.
+     * For each group, the last revision that survives if a site is promoted by this plan. The plan
+     * keeps one node's log for each group. A group is omitted if that node has reported no
+     * revision.
      */
     SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
         SortedMap<GroupId, Long> last = new TreeMap<>();

@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
  */
 final class SiteMonitor {
 
-    /** Only this share of a duration measured by another node is trusted, as clocks drift. */
+    /** A duration measured by another node is multiplied by this, to allow for clock drift. */
     private static final double TRUSTED_SHARE = 0.8;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -109,7 +109,7 @@ final class SiteMonitor {
         peers.keySet().removeIf(node -> !nodes.contains(node) && !isUp(nowNanos, node));
     }
 
-    /** This node's lease to keep serving, granted by a majority of one site, and its expiry. */
+    /** A lease that lets this node serve until {@code endNanos}, granted by a site's majority. */
     record Lease(String site, long endNanos) {
 
         /** The error with which this node refuses requests once this lease has expired. */
@@ -121,8 +121,8 @@ final class SiteMonitor {
     }
 
     /**
-     * This node needs a lease from a majority of each site in order to serve. Returns the lease
-     * that expires first. Empty if the standby timeout is off or there is only one site.
+     * The earliest-expiring of the leases that this node needs in order to serve. It needs one from
+     * a majority of each site. Empty if the standby timeout is off or there is only one site.
      */
     Optional<Lease> lease() {
         Sites sites = context.sites();
@@ -137,7 +137,7 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /** Given a time for each member of a site, the latest time that a majority has reached. */
+    /** The latest time T such that {@code time} is at least T for a majority of the site. */
     private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
         long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
         return times[times.length - sites.majority(site)];
@@ -151,12 +151,15 @@ final class SiteMonitor {
         return nowNanos >= grantEndNanos;
     }
 
-    /** A node's lag in a group: every write older than this is on its disk. Empty if unknown. */
+    /** A node's lag in a group: its disk has all writes older than the result. Empty if unknown. */
     Optional<Long> lagMillis(long nowNanos, NodeId node, GroupId group) {
         return lagMillis(nowNanos, asOfNanos(node, group));
     }
 
-    /** A site's lag in a group: a majority of its nodes has every write older than the result. */
+    /**
+     * A site's replication lag in a group, in milliseconds; empty if unknown. A majority of the
+     * site's nodes has every write that is older than this lag.
+     */
     Optional<Long> lagMillis(long nowNanos, String site, GroupId group) {
         return lagMillis(
                 nowNanos, ofMajority(context.sites(), site, node -> asOfNanos(node, group)));
@@ -180,7 +183,7 @@ final class SiteMonitor {
         return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
     }
 
-    /** Whether a peer's heartbeat is overdue. If none ever came, times from this node's start. */
+    /** Whether a peer's heartbeat is overdue. If none ever came, counts from this node's start. */
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();
@@ -200,9 +203,9 @@ final class SiteMonitor {
 
     /** Whether a node has persisted this version of the site assignments. */
     boolean hasStored(NodeId node, long version) {
-        // No sites are configured yet. Return true only for this node, so that the first assignment
-        // of nodes to sites lists only this node. Another node is added only after storing the
-        // assignment, which includes the standby timeout. So every node knows that timeout before
+        // No sites are configured yet. Return true only for this node, so that the first site
+        // assignment lists this node alone. Other nodes are added only after they have stored the
+        // assignment, which includes the standby timeout. That way, a node knows the timeout before
         // it counts toward its site's majority.
         if (version == Sites.NONE.version()) return node.equals(context.self);
         if (node.equals(context.self))

@@ -7,8 +7,9 @@ import java.util.OptionalLong;
 /**
  * A node's settings for failover between sites (data centers).
  *
- * @param timeoutNanos the length of the lease between sites, which this node sets for the cluster
- *     while it leads group 1; 0 turns leases off, and empty changes nothing
+ * @param timeoutNanos the duration of the leases that sites grant each other. This node sets it for
+ *     the whole cluster while it leads group 1, the metadata group. 0 turns these leases off; empty
+ *     keeps the cluster's current value
  * @param periodNanos the time between heartbeats, and between measurements of replication lag
  * @param process a random id of this process, new at each start
  */
@@ -19,9 +20,9 @@ public record StandbyConfig(
     public static final long PERIOD_NANOS = 500_000_000;
 
     /**
-     * The shortest standby timeout, in heartbeat periods. Leases between sites last for that
-     * timeout. A lease can be two periods old when it arrives, so the timeout must be well above
-     * two.
+     * The shortest standby timeout, in heartbeat periods. A lease that one site grants to another
+     * lasts for the standby timeout. Up to two periods of it may have passed when the lease
+     * arrives, so the timeout must be well above two periods.
      */
     public static final int TIMEOUT_PERIODS_MIN = 6;
 

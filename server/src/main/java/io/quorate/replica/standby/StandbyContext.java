@@ -31,7 +31,7 @@ final class StandbyContext {
             GroupReplica replica,
             LagProbe lag) {
 
-        /** The members that vote, now or after the change under way. */
+        /** The current voters, plus the voters after any membership change in progress. */
         Stream<NodeId> voters() {
             Members members = engine.members();
             return Stream.concat(members.voters().stream(), members.nextVoters().stream());

@@ -73,7 +73,7 @@ public final class StandbyDriver {
         expired = site;
     }
 
-    /** Registers a consensus group. Group 1 must be registered before the first scheduler pass. */
+    /** Registers a consensus group. Register the metadata group before the scheduler first runs. */
     public void register(
             GroupId group, EngineView engine, KeyValueMachine state, GroupReplica replica) {
         context.groups.put(
@@ -209,7 +209,7 @@ public final class StandbyDriver {
         else host.send(group, to, message);
     }
 
-    /** Wraps the mailboxes to handle standby messages, and to drop messages of fenced nodes. */
+    /** Wraps the mailboxes, to handle standby messages here and drop messages from fenced nodes. */
     public Mailboxes intercept(Mailboxes others) {
         return new Mailboxes() {
             @Override
@@ -290,7 +290,8 @@ public final class StandbyDriver {
     }
 
     /**
-     * Switches over to a site: its members become the voters of group 1, and then of other groups.
+     * Switches over to a site: its members become the voters, first of the metadata group (group 1)
+     * and then of the other groups.
      *
      * @param refused gets the reason if a switchover is unsafe now; {@code callback} is then not
      *     called
@@ -335,7 +336,7 @@ public final class StandbyDriver {
         tickNanos = Long.MIN_VALUE;
     }
 
-    /** Whether a chosen plan has already made this node's site the primary one. */
+    /** Whether an agreed promotion plan has already made this node's site the primary site. */
     private boolean hasPromoted(PromotionPlan plan, String name) {
         if (!plan.includes(context.self) || !plan.site().equals(name)) return false;
         return plan.epoch() >= acceptor.nextEpoch()

@@ -9,7 +9,7 @@ import io.quorate.replica.api.ReplicaInput;
 import java.util.Map;
 import java.util.Set;
 
-/** The node, as the {@link StandbyDriver} needs it. Called on the loop. */
+/** What the {@link StandbyDriver} needs from its node. Called on the event loop. */
 public interface StandbyHost {
 
     long nowNanos();

@@ -29,8 +29,8 @@ public sealed interface StandbyMessage extends PeerMessage {
     record Stamp(long process, long nanos) {}
 
     /**
-     * Acknowledges a heartbeat that arrived {@code heldNanos} ago, and grants a lease: the sender
-     * supports no promotion for {@code grantNanos}.
+     * Acknowledges a heartbeat that arrived {@code heldNanos} ago, and grants a lease: for {@code
+     * grantNanos}, the acknowledging node will not help to promote a standby site.
      */
     record Echo(Stamp sent, long heldNanos, long grantNanos) {}
 
@@ -67,7 +67,7 @@ public sealed interface StandbyMessage extends PeerMessage {
         }
     }
 
-    /** Announces a chosen promotion plan. Its voters apply it, and all other nodes are fenced. */
+    /** Announces the chosen promotion plan. The new voters apply it; all other nodes are fenced. */
     record Promoted(PromotionPlan plan) implements StandbyMessage {}
 
     /** What the coordinator of a promotion asks of the nodes of its site. */

@@ -70,7 +70,7 @@ final class IncomingSnapshot {
         return ContentHash.hex(file.hash());
     }
 
-    /** Whether this is the temporary name (content hash) of a partly or fully received file. */
+    /** Whether this is the temporary, hash-based name of a partly or fully received file. */
     private static boolean isHashName(String name) {
         return name.endsWith(PART) || name.length() == 2 * ContentHash.BYTES;
     }
@@ -162,7 +162,7 @@ final class IncomingSnapshot {
         directory.syncDirectory();
     }
 
-    /** Deletes the hash names that files had during the transfer. Call it after the install. */
+    /** After the install, deletes the received files that are named by their content hash. */
     static void removeHashNames(Disk directory) throws IOException {
         for (Disk.Name found : directory.list()) {
             if (found.isFile() && isHashName(found.name())) directory.delete(found.name());

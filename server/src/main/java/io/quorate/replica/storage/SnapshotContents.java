@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * The data in one group's snapshot that a backup checks against the other groups' snapshots.
+ * The parts of one group's snapshot that a backup compares with the other groups' snapshots.
  *
  * @param txnChecksums see {@link TxnTable#checksums}
  */

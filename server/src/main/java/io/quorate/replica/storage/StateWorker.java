@@ -61,7 +61,10 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
     private final TaskRunner runner;
     private final Consumer<ReplicaInput> inputs;
 
-    /** From now on only {@code runner} may use the directories. Results go to {@code inputs}. */
+    /**
+     * Creates a worker that sends its results to {@code inputs}. From now on, only tasks on {@code
+     * runner} may use the directories.
+     */
     public StateWorker(
             StateDirectories directories, TaskRunner runner, Consumer<ReplicaInput> inputs) {
         this.directories = directories;
@@ -91,7 +94,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
                 });
     }
 
-    /** Runs a task on this node's snapshot. If I/O fails, reports the error and returns empty. */
+    /** Takes or reads a local snapshot. If I/O fails, reports the error and returns empty. */
     private <T> Optional<T> orEmpty(Work<Optional<T>> work) {
         try {
             return work.run();

@@ -45,8 +45,8 @@ public final class LockWaitQueue {
     private static final int LEASE_KEYS_MAX = 512;
 
     /**
-     * How long a keyspace deletion may wait for the group's cross-group transactions to be removed.
-     * The limit is high, because removing them takes several log entries.
+     * How long a keyspace deletion may wait until its group has finished and cleaned up all
+     * cross-group transactions. The limit is high, because the cleanup takes several log entries.
      */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
 
@@ -111,7 +111,7 @@ public final class LockWaitQueue {
     }
 
     /**
-     * Takes this turn's new writes, and returns the writes that may be proposed now, in order.
+     * Takes newly arrived writes, and returns the writes that may be proposed now, in order.
      *
      * @param knowsAllLocks whether this leader has applied the entries of earlier leaders
      */

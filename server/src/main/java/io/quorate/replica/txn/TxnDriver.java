@@ -38,7 +38,10 @@ import java.util.stream.Stream;
  */
 public final class TxnDriver {
 
-    /** The voting phase's timeout. It is shorter than the client's, so the abort is reported. */
+    /**
+     * The timeout of the voting phase of two-phase commit. It is shorter than the client's timeout,
+     * so that the client learns of the abort.
+     */
     public static final long VOTE_NANOS_MAX = 3_000_000_000L;
 
     /** How often completed transactions are removed in a batch, and failed steps are retried. */
@@ -76,7 +79,7 @@ public final class TxnDriver {
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /** Steps applied or failed since the last tick. Not proposed again until the next tick. */
+        /** Steps applied or failed since the last tick. No retry happens before the next tick. */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -147,9 +150,8 @@ public final class TxnDriver {
 
     /**
      * Stops a group from starting cross-group transactions on this node for a time. Replaces any
-     * earlier pause. Returns the number of incomplete transactions that the group coordinates. The
-     * number is 1 higher if any further transactions still wait for their first log entry to be
-     * applied.
+     * earlier pause. Returns the number of incomplete transactions that the group coordinates.
+     * Transactions whose first log entry is not yet applied count together as one.
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -225,8 +227,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Removes transactions one timer tick after they complete. The delay is for a client that still
-     * waits at a former leader: that node needs the tick to read the result and respond.
+     * Removes transactions one timer tick after they complete. A client may still be waiting at a
+     * former leader, and the delay gives that node time to read the result and respond.
      */
     private void close(Group group) {
         Set<TxnId> earlier = group.complete;

@@ -104,8 +104,9 @@ final class TxnPlanner {
     }
 
     /**
-     * Whether a participating group is ready to vote. The group must have caught up with the
-     * cluster version and the permissions. It learns both shortly after group 1 does.
+     * Whether a participating group is ready to vote. It must have the cluster version and the
+     * permissions that the transaction needs. Both reach it shortly after they reach group 1, the
+     * metadata group.
      */
     private static boolean mayVote(KeyValueMachine participant, Transaction txn) {
         return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS
@@ -178,12 +179,12 @@ final class TxnPlanner {
     }
 
     /**
-     * The log entries that make a participant drop its records of finished transactions. There is
-     * one entry per coordinator. Only the coordinator finishes a transaction: a participant never
-     * aborts by itself, however long the coordinator is silent.
+     * The log entries that make a participant drop its records of finished transactions, one entry
+     * per coordinator. Only the coordinator finishes a transaction: a participant never aborts by
+     * itself, however long the coordinator is silent.
      *
-     * @param worthIt selects the records that justify a log entry. That entry also drops the
-     *     records of the same coordinator's other finished transactions
+     * @param worthIt whether a record is worth a log entry. If one is, the entry drops the records
+     *     of all finished transactions of that coordinator
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();
@@ -201,9 +202,9 @@ final class TxnPlanner {
     }
 
     /**
-     * If transaction {@code id} is closed, returns the transactions that its coordinator still has
-     * open with this participant. Closed means aborted, or finished by every group. Empty if this
-     * node does not know {@code id} to be closed.
+     * The transactions that the coordinator of {@code id} still has open with this participant.
+     * Empty unless this node knows that transaction {@code id} is closed, which means aborted, or
+     * finished by every group.
      */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);

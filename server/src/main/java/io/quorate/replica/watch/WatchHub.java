@@ -21,13 +21,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The watches of one group. Applying a change only marks the matching watches, and each turn then
- * sends them a bounded number of events from the buffer of recent changes. A watch that has fallen
- * behind the buffer gets pages from the store, which are read off the event loop. A watch whose
- * client is not ready waits, and keeps nothing in memory but its position.
+ * The watches of one group. Applying a change only marks the matching watches. Each event loop
+ * iteration then sends them a bounded number of events from the buffer of recent changes. A watch
+ * that has fallen behind the buffer gets pages from the store, read on another thread. A watch
+ * whose client is not ready waits, and keeps nothing in memory but its position.
  *
- * <p>The replica's loop owns the hub. Adapters call {@link #open} on the loop, from the callback of
- * a read. They report everything else by {@link WatchSignal}.
+ * <p>The replica's event loop owns this object. Adapters call {@link #open} on that loop, from the
+ * callback of a read. They report everything else by {@link WatchSignal}.
  */
 public final class WatchHub {
 
@@ -178,7 +178,7 @@ public final class WatchHub {
         while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt(), _ -> true);
     }
 
-    /** Allows new watches again, because the state is no longer quarantined. */
+    /** Allows new watches again, because the replica's state no longer counts as corrupt. */
     public void cleared() {
         isQuarantined = false;
     }

@@ -8,7 +8,7 @@ import io.quorate.core.BudgetShare;
  */
 public record WatchShares(BudgetShare watches, BudgetShare recent) {
 
-    /** Creates another group's shares, which draw on the same node-wide watch limits. */
+    /** Creates the watch quotas of another group, within the same node-wide limits. */
     public WatchShares another() {
         return new WatchShares(watches.newShare(), recent.newShare());
     }

@@ -3,7 +3,7 @@ package io.quorate.replica.watch;
 import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
 
-/** Receives the events of one watch. The hub calls it on the replica's loop. */
+/** Receives the events of one watch. {@code WatchHub} calls it on the replica's event loop. */
 public interface WatchSink {
 
     /**

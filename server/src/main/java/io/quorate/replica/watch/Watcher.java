@@ -47,10 +47,10 @@ final class Watcher {
     /** The last revision to deliver. Unlimited until the user loses read permission on the keys. */
     long lastRevision = Long.MAX_VALUE;
 
-    /** Whether the watch is owed a message, even one without events that only reports progress. */
+    /** Whether the watch must be sent a message, if only a progress notification without events. */
     boolean needsProgress = true;
 
-    /** When the watch should get a progress notification if there is no other message before. */
+    /** When a progress notification is due, unless the watch gets another message first. */
     long progressDueNanos;
 
     /** When {@link ProgressNotifier} checks the watch again. */

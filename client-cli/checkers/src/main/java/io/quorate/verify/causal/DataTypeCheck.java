@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class DataTypeCheck {
 
-    /** How many distinct increment amounts a test can use on one counter. Each is a power of 4. */
+    /** The most increments of one counter in a test. Each adds a different power of 4. */
     public static final int AMOUNTS = 31;
 
     private static final int ANOMALIES_MAX = 10;
@@ -56,7 +56,7 @@ public final class DataTypeCheck {
         return check(history, copies, true);
     }
 
-    /** Checks that an element is present if and only if it has an add that no removal saw. */
+    /** Checks that a set has an element exactly when some add of it was not seen by any removal. */
     public static Verdict ofSets(Collection<Access> history, int copies) {
         return check(history, copies, false);
     }

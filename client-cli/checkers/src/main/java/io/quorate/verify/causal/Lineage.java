@@ -45,9 +45,9 @@ final class Lineage {
     }
 
     /**
-     * The values known to be overwritten once this operation is done. A write overwrites the values
-     * that it saw. For reads and writes alike, the result also has all ancestors of the values
-     * seen.
+     * The values known to be overwritten once this operation is done. They include every ancestor
+     * of the values that the operation saw. For a write, they also include the seen values
+     * themselves.
      */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());

@@ -23,15 +23,15 @@ public enum Promise {
     MONOTONIC_READS,
     /** A session that has read a value also sees all earlier writes by that value's writer. */
     MONOTONIC_WRITES,
-    /** After a session reads a value, its reads reflect what that value's writer had read. */
+    /** After a session reads a value, its later reads see all that the value's writer had read. */
     WRITES_FOLLOW_READS;
 
     /**
      * Whether this consistency guarantee requires {@code read} to reflect {@code other}, an
      * earlier, completed operation on the same key.
      *
-     * @param observedNanos the start time of a put by {@code other}'s session: the latest such put
-     *     that the reader's session has seen
+     * @param observedNanos the reader's session may have seen puts from {@code other}'s session.
+     *     This is the time at which the latest of those puts began
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -40,7 +40,7 @@ final class Components {
         Arrays.fill(index, NEW);
     }
 
-    /** The components with more than one transaction, by dependencies of these kinds. */
+    /** The strongly connected components of two or more transactions, over edges of these kinds. */
     static List<List<Integer>> of(Graph graph, Set<Kind> kinds) {
         Components components = new Components(graph, kinds);
         for (int i = 0; i < graph.size(); i++) {

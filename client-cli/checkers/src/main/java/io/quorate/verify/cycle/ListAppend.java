@@ -11,10 +11,10 @@ import java.util.List;
 
 /**
  * Checks appends to lists and reads of them, alone or in transactions, for strict serializability.
- * An anomaly has Adya's name if there is one. Elements are unique within a list.
+ * Anomalies are named as in Adya's thesis where possible. Elements are unique within a list.
  *
  * <p>Appends that no read shows are ordered only by real time, so the check finds less if the
- * history has few reads. A final read of every list makes it complete.
+ * history has few reads. A final read of every list makes the check complete.
  */
 public final class ListAppend {
 

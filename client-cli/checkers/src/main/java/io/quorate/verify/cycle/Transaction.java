@@ -60,7 +60,7 @@ record Transaction(Operation operation, List<Step> steps) {
                 .toList();
     }
 
-    /** The reads that are this transaction's first access to a list, so show none of its writes. */
+    /** The reads of lists that this transaction has not read or written before. */
     List<Step.Reads> readsOfOthers() {
         Set<String> used = new HashSet<>();
         List<Step.Reads> reads = new ArrayList<>();

@@ -9,7 +9,7 @@ import io.quorate.verify.Response;
 import java.util.List;
 import java.util.Optional;
 
-/** A counter that starts at 0. The response to an add may have the new sum. */
+/** The model of a counter that starts at 0. An increment's response may include the new sum. */
 public final class Counter implements Model<Long> {
 
     @Override
@@ -47,7 +47,7 @@ public final class Counter implements Model<Long> {
         return Optional.empty();
     }
 
-    /** Returns empty: no response can identify one add, because a read shows only the sum. */
+    /** Returns empty: a read shows only the sum, so it cannot identify a single increment. */
     @Override
     public Optional<String> mark(Operation operation) {
         return Optional.empty();

@@ -27,7 +27,10 @@ public interface Model<S> {
      */
     Optional<String> name(S state);
 
-    /** The {@link #name} of the only state that can explain the response; otherwise empty. */
+    /**
+     * The {@link #name} of the state that the object must have been in to give this operation's
+     * response. Empty if the response does not point to exactly one named state.
+     */
     Optional<String> nameNeeded(Operation operation);
 
     /**

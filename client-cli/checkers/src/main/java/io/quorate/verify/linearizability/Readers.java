@@ -47,8 +47,8 @@ final class Readers<S> {
     }
 
     /**
-     * Whether this step of the search is a dead end. It is if the state {@code before} can never
-     * recur after the step, but an operation that is not yet linearized needs that state.
+     * Whether moving from state {@code before} to {@code after} is a dead end for the search. That
+     * is so if {@code before} can never recur, but an operation not yet linearized must observe it.
      */
     boolean areLeftBehind(S before, S after) {
         if (before.equals(after)) return false;

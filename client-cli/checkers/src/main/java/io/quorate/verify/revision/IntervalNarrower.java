@@ -70,7 +70,10 @@ final class IntervalNarrower {
                 outcome);
     }
 
-    /** The outcome. A put with an unknown outcome counts as ok if a read has shown its revision. */
+    /**
+     * An operation's outcome. A put with an unknown outcome counts as successful if a read has
+     * shown the revision that it wrote.
+     */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);
         boolean isPut = operation.invocation() instanceof Invocation.Put;

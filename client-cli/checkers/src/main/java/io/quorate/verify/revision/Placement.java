@@ -30,7 +30,7 @@ final class Placement {
     private final List<Operation> completed;
     private final Map<Stored, Operation> unknownPuts;
 
-    /** By completion time, each operation that returned a higher revision than all earlier ones. */
+    /** The operations that set a new highest revision, keyed by their completion time. */
     private final NavigableMap<Long, Operation> highest = new TreeMap<>();
 
     Placement(History history) {

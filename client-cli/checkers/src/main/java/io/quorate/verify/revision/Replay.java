@@ -105,7 +105,7 @@ final class Replay {
     }
 
     /**
-     * Whether to leave a response that this replay cannot explain to the linearizability search.
+     * Whether the linearizability search should judge a response that this replay cannot explain.
      * True if the key has conditional puts with unknown outcomes, because one replay cannot decide
      * which of them took effect. But always false for a get whose result no write can explain. The
      * search skips non-linearizable reads, so it could miss that anomaly.
@@ -178,15 +178,15 @@ final class Replay {
     }
 
     /**
-     * Whether a write with an unknown outcome can have taken effect after the key's last change,
-     * and by revision {@code upTo}.
+     * Whether a write with an unknown outcome can have taken effect at a revision that is after the
+     * key's last change and no later than {@code upTo}.
      */
     private boolean canPrecede(Operation unknown, Operation operation, String key, long upTo) {
         long after = Math.max(placement.floor(unknown), changed.getOrDefault(key, 0L));
         return unknown.invoked() < operation.completed() && placement.isFreeBetween(after, upTo);
     }
 
-    /** Applies appends with an unknown outcome, if list reads show them to precede this step. */
+    /** Applies the appends of unknown outcome that, according to list reads, precede this step. */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {
         String key = step.onlyKey().orElse("");

@@ -48,7 +48,7 @@ public final class RevisionOrder {
         var narrowing = new IntervalNarrower(history, placement);
         for (String key : replay.doubtful()) {
             Verdict searched = Linearizability.check(history, key, narrowing::of);
-            // Add 0 to the count of checked operations: the verdict counts them all already.
+            // Count 0 operations for this search: the verdict has already counted them all.
             verdict = verdict.and(searched.holds() ? new Verdict.Holds(0) : searched);
         }
         return verdict;

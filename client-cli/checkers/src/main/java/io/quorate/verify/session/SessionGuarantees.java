@@ -22,7 +22,7 @@ import java.util.TreeMap;
  */
 public final class SessionGuarantees {
 
-    /** What the checker does at a position in the order of all events of the history. */
+    /** A step of the check, and its position in the history's order of events. */
     private record Event(long position, Runnable action) {}
 
     /** A session's read with the highest revision, and its write with the highest revision. */
@@ -131,8 +131,8 @@ public final class SessionGuarantees {
     }
 
     /**
-     * Whether the operation comes after the revision {@code floor}. A write makes a new revision,
-     * so it must be above it; a read may be equal to it.
+     * Whether the operation comes after the revision {@code floor}. A write's revision must be
+     * greater, because a write creates a new revision. A read's revision may also be equal.
      */
     private static boolean comesAfter(Operation operation, long floor) {
         return operation.mayHaveWritten()

@@ -25,10 +25,13 @@ final class AddressBook {
     private final String[] nodes = new String[Routing.ADDRESSES_MAX];
     private final int configured;
 
-    /** Per endpoint, the clock {@link #mentions} when it last answered or a member named it. */
+    /**
+     * When each endpoint last answered or was named by a member, as a value of the logical clock
+     * {@link #mentions}.
+     */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /** When each endpoint was added, as a value of the logical clock {@code mentions}. */
+    /** When each endpoint was added, in logical time: the value of the counter {@code mentions}. */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;
@@ -69,7 +72,7 @@ final class AddressBook {
         return usesTokens;
     }
 
-    /** Finds or adds an address's endpoint. Empty for a blank one, or if no slot is free. */
+    /** Finds or adds the endpoint of an address. Empty if the address is "" or there is no room. */
     Optional<Endpoint> endpointOf(String address) {
         Optional<Endpoint> known = mention(address);
         if (known.isPresent() || address.isEmpty()) return known;

@@ -48,7 +48,7 @@ public final class CacheLease {
             since = ahead.remove().sent();
     }
 
-    /** Whether the cache has every write that is older than the staleness bound. */
+    /** Whether the cache is known to be no more stale than its staleness bound allows. */
     public boolean isValid(Moment now) {
         return now.nanosSince(since) < boundNanos;
     }

@@ -21,7 +21,7 @@ public final class CallMachine {
     /** How long a read may stay unanswered before another endpoint is asked; doubles each time. */
     public static final long READ_PATIENCE_NANOS = 1_000_000_000L;
 
-    /** How long a slow read may stay unanswered: comparing digests takes up to four seconds. */
+    /** The per-attempt timeout for calls known to be slow. A digest comparison takes up to 4 s. */
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
@@ -74,7 +74,7 @@ public final class CallMachine {
     private Reason lastReason = Reason.DEADLINE_PASSED;
     private final EndpointErrors errors = new EndpointErrors();
 
-    /** Creates a call, routed by {@code routing}. The deadline is on the clock of {@code step}. */
+    /** Creates a call. The deadline uses the same clock as the times passed to {@code step}. */
     public CallMachine(Routing routing, CallKind kind, long deadlineNanos) {
         this.routing = routing;
         this.kind = kind;
@@ -321,10 +321,9 @@ public final class CallMachine {
     }
 
     /**
-     * After an attempt got no response, updates the failure reason that the call would report. The
-     * reason is UNREACHABLE only if no attempt reached a member. If a member rejected an earlier
-     * attempt, that rejection stays the reason, unless the call has since followed the redirect or
-     * signed in.
+     * Updates the call's failure reason after an attempt got no response. The reason is UNREACHABLE
+     * only if no attempt reached a member. A member's rejection of an earlier attempt stays the
+     * reason, unless the call has since acted on it, by following a redirect or by signing in.
      */
     private void noteSilence(Sent sent, Reason silence) {
         hasConnected |= sent == Sent.MAYBE;
@@ -409,9 +408,9 @@ public final class CallMachine {
     }
 
     /**
-     * The call's outcome after a rejection that is not retried. If a transaction was aborted, no
-     * attempt can have taken effect. All attempts share one exactly-once sequence number, and the
-     * cluster records the abort under that number.
+     * The call's outcome after a rejection that is not retried. If the rejection says that the
+     * transaction was aborted, earlier attempts had no effect either. That is because all attempts
+     * share one exactly-once sequence number, and the cluster records the abort under that number.
      */
     private Outcome finalOutcome(Input.Refused refused) {
         return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();

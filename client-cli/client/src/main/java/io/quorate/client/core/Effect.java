@@ -3,7 +3,7 @@ package io.quorate.client.core;
 /** An action that a call's state machine asks the surrounding I/O code to perform. */
 public sealed interface Effect {
 
-    /** Send the request. Exactly one of Answered, Refused, Broken and NotSignedIn must follow. */
+    /** Send the request. Then report exactly one of Answered, Refused, Broken or NotSignedIn. */
     record Send(Endpoint to) implements Effect {}
 
     /** End the current attempt. The client's I/O code still reports how it ended. */

@@ -71,9 +71,9 @@ public record Floors(
     public record RingFloor(List<Long> read, List<Long> written) {
 
         /**
-         * Sorts the ranges, and joins those that touch.
+         * Sorts the ranges, and merges those that overlap or are adjacent.
          *
-         * @throws IllegalArgumentException if a range has no end
+         * @throws IllegalArgumentException if a list has an odd length, so that a range has no end
          */
         public RingFloor {
             read = NumberRanges.union(read, List.of());

@@ -26,7 +26,7 @@ public final class Numbering {
         return OptionalLong.of(next);
     }
 
-    /** The lowest unanswered number, or the next new one if all are answered. */
+    /** The lowest sequence number without a response; the next unused one if all have responses. */
     public long lowestUnanswered() {
         return unanswered.isEmpty() ? last + 1 : unanswered.first();
     }

@@ -82,7 +82,7 @@ final class PendingOperations<O> {
         return next;
     }
 
-    /** Removes a timed-out or cancelled operation. If already sent, it stays until answered. */
+    /** Drops a timed-out or cancelled operation. One already sent stays queued until answered. */
     void dropped(Piped<O> operation) {
         if (!operation.isSent) {
             if (!waiting.remove(operation)) rejected.remove(operation);

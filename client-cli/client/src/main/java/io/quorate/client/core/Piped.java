@@ -78,7 +78,7 @@ public final class Piped<O> {
         mayBeDone = kind == CallKind.WRITE_ONCE;
     }
 
-    /** The operation's outcome if a member rejects its last attempt. */
+    /** The outcome if the last attempt is rejected; unknown if an earlier one may have worked. */
     Outcome undone() {
         return mayBeDone ? Outcome.UNKNOWN : Outcome.NOT_DONE;
     }

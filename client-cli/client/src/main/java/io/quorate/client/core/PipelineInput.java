@@ -9,7 +9,7 @@ public sealed interface PipelineInput<O> {
     /** The stream can take a batch. This input causes at most one {@link PipelineEffect.Send}. */
     record Writable<O>() implements PipelineInput<O> {}
 
-    /** The next result of the stream, from the member {@code node}: its operation is done. */
+    /** Member {@code node} has reported success for the stream's oldest unanswered operation. */
     record Answered<O>(String node) implements PipelineInput<O> {}
 
     /** The next result of the stream: its operation failed. */

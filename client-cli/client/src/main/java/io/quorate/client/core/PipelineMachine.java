@@ -6,16 +6,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The rules of a pipeline, whose operations take effect in the order of the calls, even if it needs
- * several streams. All operations that wait when the stream can take a batch are sent together.
- * Results come in the order of sending. When a stream ends, the next one begins with the operations
- * that have no result, in their order. The exception is a write without an exactly-once sequence
- * number that may have been sent: it might be done twice, so its outcome is unknown. A numbered
- * write keeps its number.
+ * The rules of a pipeline. Its operations take effect in the order of the calls, even across
+ * several streams. Whenever the stream can take a batch, all waiting operations are sent together.
+ * Results come in the order of sending. When a stream ends, the next one resends the operations
+ * that have no result, in order. An exactly-once write keeps its sequence number. Any other write
+ * that may have been sent is not resent, because it might be done twice; its outcome is unknown.
  *
- * <p>The order holds across streams: once a server rejects an operation that another member could
- * do, it does no later operation of that stream. Only a write with an unknown outcome may take
- * effect late or never.
+ * <p>The order holds across streams because of a server rule. Once a server rejects an operation
+ * that another member could run, it runs no later operation of that stream. Only a write with an
+ * unknown outcome may take effect late or never.
  *
  * <p>A follower may forward a stream to the leader. A busy stream never ends by itself, so it would
  * keep that detour. The client therefore also tries to connect to the leader directly. Once that
@@ -28,7 +27,7 @@ public final class PipelineMachine<O> {
     /** The most operations in a batch, because a server accepts no more. */
     public static final int BATCH_OPERATIONS_MAX = 1_024;
 
-    /** A batch ends at this size, because a server accepts little more in one message. */
+    /** The size limit of a batch. It is a little below the largest message a server accepts. */
     public static final int BATCH_BYTES_MAX = 512 << 10;
 
     /** The most unanswered batches. One can be in transit while the server works on others. */
@@ -478,8 +477,8 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * Why an operation failed. UNREACHABLE becomes CONNECTION_LOST if the client has reached any
-     * member since the operation began.
+     * The reason to report for a failed operation. Reports CONNECTION_LOST instead of UNREACHABLE
+     * if the client has reached any member since the operation began.
      */
     private Reason reasonFor(Piped<O> operation) {
         boolean hasLostMember =

@@ -11,7 +11,7 @@ public enum Reason {
     NOT_LEADER(RetryAction.NAMED_MEMBER),
     /** The member that was asked knows no leader. */
     NO_LEADER(RetryAction.ANOTHER_MEMBER),
-    /** A queue or a table of the member, or of this client, is full. */
+    /** The member or this client is overloaded: one of its bounded queues or tables is full. */
     OVERLOADED(RetryAction.TIME),
     /** The request breaks a rule or a limit. Repeating it does not help. */
     INVALID(RetryAction.NONE),
@@ -70,7 +70,7 @@ public enum Reason {
     LEASE_NOT_FOUND(RetryAction.NONE),
     /** A lease with this id already exists. */
     LEASE_EXISTS(RetryAction.NONE),
-    /** The client no longer holds the lock that the request's fence names. */
+    /** The request's fencing token is stale: the client no longer holds the lock. */
     FENCE_STALE(RetryAction.NONE),
     /** The member's state is corrupt or differs from the majority's, and is being replaced. */
     STATE_UNSOUND(RetryAction.ANOTHER_MEMBER),
@@ -119,8 +119,8 @@ public enum Reason {
     /** A transaction across groups has kept a key of the request locked. */
     KEY_LOCKED(RetryAction.TIME),
     /**
-     * A transaction was aborted, because a group did not vote in time, or others kept changing its
-     * keys. A new one may succeed.
+     * A transaction was aborted: a group did not vote in time, or other clients kept changing the
+     * transaction's keys. A new transaction may succeed.
      */
     TXN_ABORTED(RetryAction.NONE),
     /** The sum of a counter does not fit into 64 bits. */

@@ -24,7 +24,7 @@ public final class Routing {
     /** The longest backoff before a call is retried, as long as few calls are backing off. */
     public static final long PAUSE_MAX_NANOS = 50_000_000L;
 
-    /** The longest backoff if many calls are backing off. Another call's success cuts it short. */
+    /** The longest backoff while many calls are backing off. It ends early if any call succeeds. */
     public static final long PAUSE_CROWDED_MAX_NANOS = 200_000_000L;
 
     /**
@@ -45,8 +45,8 @@ public final class Routing {
 
     /**
      * The connect timeout for an endpoint that did not answer its last request. It is short because
-     * a DNS name may resolve to many stale addresses. A call that finds no leader tries each of
-     * them.
+     * a DNS name may resolve to many stale addresses, and a call that is looking for the leader
+     * tries them all.
      */
     private static final long SILENT_CONNECT_TIMEOUT_NANOS = 50_000_000L;
 
@@ -56,7 +56,7 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
-    /** How long after a failover the client retries the first configured (nearest) endpoint. */
+    /** The delay after a failover until the client retries its first (nearest) endpoint. */
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
@@ -68,9 +68,9 @@ public final class Routing {
     static final int TOKEN_RETRIES_MAX = 5;
 
     /**
-     * If members report no leader for this long, the client also tries the addresses that the other
-     * members advertise. The time is longer than an election. This lets the client find a promoted
-     * standby site, since the old primary site never has a leader again.
+     * After this long with no leader, the client adds the advertised addresses of all members to
+     * its endpoints. That is how it finds a promoted standby site, since the old primary site never
+     * has a leader again. The time is longer than an election.
      */
     static final long LEADERLESS_NANOS_MAX = 3_000_000_000L;
 
@@ -85,12 +85,12 @@ public final class Routing {
     /** A bit for each endpoint that failed to serve its last request for this group. */
     private long avoided;
 
-    /** When the client next retries its first configured endpoint; empty before the first call. */
+    /** When to switch back to the first configured endpoint; empty before the first call. */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
     /**
-     * When the client last switched back to its nearest member, the first configured endpoint. A
-     * response to a request sent before that time must not change the preferred endpoint.
+     * When the client last switched back to the first configured endpoint, which counts as the
+     * nearest. Responses to requests sent before that time must not change the preferred endpoint.
      */
     private long lastReturnNanos = Long.MIN_VALUE;
 
@@ -102,7 +102,7 @@ public final class Routing {
      */
     private int firstOfSilent;
 
-    /** The node that answered the last write; empty if there was none. */
+    /** The id of the node that answered this client's last write; "" if there was none. */
     private String lastWriter = "";
 
     /** The leader, if this client cannot reach it. Other members then forward the calls. */
@@ -126,7 +126,7 @@ public final class Routing {
         this(addresses, random, successor -> {});
     }
 
-    /** {@code succeeded} is told the new leader when a different member starts answering writes. */
+    /** {@code succeeded} is called with the new leader when a different member answers a write. */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
         this(new AddressBook(addresses), random, succeeded);
     }
@@ -146,12 +146,12 @@ public final class Routing {
         return new Routing(book, random, itsSucceeded);
     }
 
-    /** Notes that the client has a password, so calls to any group can renew a rejected token. */
+    /** Notes that the client has a password, so it can sign in again if its token is rejected. */
     public void useTokens() {
         book.useTokens();
     }
 
-    /** How often in a row a call is repeated after its credential was refused. */
+    /** The most consecutive retries of a call whose credential is refused. */
     int credentialRetriesMax() {
         return book.usesTokens() ? TOKEN_RETRIES_MAX : 1;
     }
@@ -230,7 +230,7 @@ public final class Routing {
         return mayBeBalanced(endpoint) && book.members().size() > 1;
     }
 
-    /** Whether the member behind an endpoint has failed its last request, or was silent. */
+    /** Whether the member at an endpoint failed to serve the last request, or is unresponsive. */
     public boolean isTroubled(Endpoint endpoint) {
         return book.isSilent(endpoint) || !isUntried(endpoint, avoided);
     }
@@ -362,7 +362,7 @@ public final class Routing {
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
         notLeading(asked);
-        // Avoid a member that was asked to forward and did not: it cannot reach the leader.
+        // A member that refuses to forward a request cannot reach the leader, so avoid it.
         if (isHandedOn) avoid(nowNanos, asked);
         if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
@@ -390,7 +390,7 @@ public final class Routing {
         return true;
     }
 
-    /** A hint to the leader that answered a forwarded call: its id, and its address if known. */
+    /** The id and, if known, the address of the leader that answered a forwarded call. */
     LeaderHint hintOf(String node) {
         return node.equals(unreachable.node())
                 ? unreachable

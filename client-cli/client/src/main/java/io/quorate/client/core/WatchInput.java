@@ -29,7 +29,7 @@ public sealed interface WatchInput<E> {
     /** The driver has not begun the stream, because the client has no sign-in token yet. */
     record NotSignedIn<E>(Failure why) implements WatchInput<E> {}
 
-    /** The stream has ended in another way, perhaps because of {@link WatchEffect.Abandon}. */
+    /** The stream ended without a Quorate error, perhaps due to {@link WatchEffect.Abandon}. */
     record Broken<E>(String message) implements WatchInput<E> {}
 
     /** The caller has resumed reading, so the timeout for a silent stream starts again. */

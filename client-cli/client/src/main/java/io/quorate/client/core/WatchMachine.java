@@ -19,13 +19,13 @@ import java.util.Optional;
  */
 public final class WatchMachine<E> {
 
-    /** How long a stream may take to begin before the watch asks another endpoint. */
+    /** How long a watch waits for its stream to open before it tries another endpoint. */
     public static final long OPEN_PATIENCE_NANOS = 2_000_000_000L;
 
     /** How late a progress notification may be before the stream counts as dead. */
     public static final long SILENCE_SLACK_NANOS = 5_000_000_000L;
 
-    /** The most events buffered for an incomplete revision. No transaction makes as many. */
+    /** The most events buffered for an incomplete revision; more than any transaction produces. */
     public static final int HELD_EVENTS_MAX = 1 << 20;
 
     /** The first pause after every endpoint has refused the watch, before jitter. */

@@ -10,7 +10,7 @@ record CsvLayout(char separator, int headerLine) {
 
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
-    /** Finds the header line in a file's start. Only --format csv or tsv allows no header. */
+    /** Finds the header line in a file's first lines. It is optional with --format csv or tsv. */
     static Optional<CsvLayout> of(String head, DumpFormat format) {
         List<String> lines = head.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -25,8 +25,9 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the detected header line may really be a data row. True if an earlier line already
-     * looks like a key and a value, and the format allows a table without a header.
+     * Whether the line taken for the header may be a data row instead. True if the format allows a
+     * table without a header, and a line above it already has at least two non-blank cells, like a
+     * key and a value.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

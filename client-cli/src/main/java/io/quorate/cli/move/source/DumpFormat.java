@@ -4,7 +4,10 @@ import java.util.Locale;
 
 /** The program that wrote a dump. */
 public enum DumpFormat {
-    /** Detects a table with a header, or a dump of Quorate, etcd or Consul by its fields. */
+    /**
+     * Detects the format: a table with a header row, or JSON from Quorate, etcd or Consul, which is
+     * recognized by its field names.
+     */
     AUTO,
     QUORATE,
     ETCD,

@@ -119,7 +119,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         }
     }
 
-    /** The auth token. Concurrent calls share a sign-in, as etcd hashes the password each time. */
+    /** The auth token. Concurrent calls share one sign-in, as etcd's password hashing is slow. */
     private synchronized String token(Optional<String> refused) {
         if (token.isEmpty() || token.equals(refused)) {
             var request = AuthenticateRequest.newBuilder().setName(user.orElseThrow().name());

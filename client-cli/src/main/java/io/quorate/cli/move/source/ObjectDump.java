@@ -41,7 +41,7 @@ final class ObjectDump {
     private final Entry.Sink sink;
     private final ExportMarkers frame = new ExportMarkers();
 
-    /** The Consul namespace of each key. It fits in memory, as Consul holds all keys in memory. */
+    /** Each key's Consul namespace. The map fits in memory, as Consul keeps all keys in memory. */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
     /** The current key's values read so far. A quorum keyspace's export has one line per value. */

@@ -70,7 +70,7 @@ final class RedisDump {
         sink.accept(new Entry(key, value, keyTtl));
     }
 
-    /** Reads a row's value. A script's "no value" is null or false, depending on RESP version. */
+    /** Reads a row's value. Redis prints a missing value as null or false, by protocol version. */
     private Optional<Bytes> nextValue() throws IOException {
         JsonToken token = json.nextToken();
         if (token == JsonToken.END_ARRAY) throw unexpected();

@@ -30,6 +30,6 @@ public interface Source extends Closeable {
     /** Validates the source as far as possible, before the import stores its first key. */
     Checked check(BooleanSupplier isInterrupted) throws IOException;
 
-    /** Passes the prefix's keys to the sink, resuming after the position. Returns any warnings. */
+    /** Passes each key with this prefix to the sink, resuming at a checkpoint. Returns warnings. */
     List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException;
 }

@@ -21,8 +21,8 @@ public interface TtlLookup {
     Optional<KeyValue> latest(Bytes key);
 
     /**
-     * The time to live of a key that is attached to a lease that the source store cannot find. By
-     * default, such a key counts as expired.
+     * The time to live to give a key if the source store cannot find the key's lease. By default,
+     * such a key counts as expired.
      */
     default KeyTtl ofHiddenLease(long lease) {
         return new KeyTtl.Left(0, "");
@@ -47,9 +47,9 @@ public interface TtlLookup {
     }
 
     /**
-     * The TTL for a key that is being copied, if its lease ended after the key was read. If the key
-     * is gone too, it counts as expired. If a client has put the key again, the key's current TTL
-     * is used. The TTL is unknown if the key's new lease has also ended.
+     * The TTL for a key that is being copied, if its lease ended after the key was read. The key is
+     * read again. If it is gone, it counts as expired. If a client has put it again, its new TTL is
+     * used; that TTL is unknown if the new lease has ended too.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());

@@ -38,8 +38,8 @@ enum UnsupportedFormat {
     }
 
     /**
-     * Names a file's format and advises what to do; empty if it is none of these formats. {@code
-     * head} has the file's first bytes, one character for each.
+     * If a file has one of these unsupported formats, returns the format's name and advice for the
+     * user. {@code head} holds the file's first bytes, one character per byte.
      */
     static Optional<String> describe(String head) {
         return Arrays.stream(values())

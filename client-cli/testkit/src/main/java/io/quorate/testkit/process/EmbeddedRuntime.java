@@ -15,8 +15,8 @@ public interface EmbeddedRuntime {
     }
 
     /**
-     * Creates a node without starting it. It logs through SLF4J, so the log file only gets the
-     * reason for its exit.
+     * Creates a node without starting it. The node logs through SLF4J, so the file {@code log} gets
+     * only the reason why the node exited.
      *
      * @see NodeRunner#NodeRunner
      */

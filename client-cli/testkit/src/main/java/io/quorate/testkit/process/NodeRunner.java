@@ -109,8 +109,8 @@ public abstract class NodeRunner {
     }
 
     /**
-     * Waits for a condition, and fails if the node exits. After a slow check it pauses longer, up
-     * to {@code pauseMax}, so that the checks leave the node time for its work.
+     * Polls until a condition holds, and fails if the node exits. A slow check is followed by a
+     * longer pause, up to {@code pauseMax}, so that polling does not starve the node.
      */
     public void await(
             Duration deadline, Duration pauseMax, String description, BooleanSupplier condition) {

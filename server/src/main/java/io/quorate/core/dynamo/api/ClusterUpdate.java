@@ -5,7 +5,7 @@ import io.quorate.core.causal.Ring;
 
 import java.util.List;
 
-/** Cluster news that a node passes to a quorum keyspace at startup and after each change. */
+/** Cluster state that a node passes to a quorum keyspace, at startup and whenever it changes. */
 public sealed interface ClusterUpdate {
 
     /** The replica set in the keyspace directory. Ignored if a newer version is known. */

@@ -68,8 +68,8 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
     }
 
     /**
-     * Returns an empty version vector. It remembers the write ids seen so far in {@code strays},
-     * because rows with those ids may still be stored.
+     * Returns a clock with an empty version vector. The write ids seen so far move to its {@code
+     * strays} field, because rows with those ids may still be stored.
      */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
@@ -77,8 +77,8 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
 
     /**
      * The ids of writes that were lost with a disk: the ids were issued, but no replica has the
-     * writes. An id is known to be issued if the same replica process issued a later id. The last
-     * id of each range in {@code floor} is also known to be issued.
+     * writes. Two things prove that an id was issued. Either the same replica process issued a
+     * later id, or the id is the last of a range in {@code floor}.
      *
      * @param floor the write ids that a client session depends on
      */
@@ -98,7 +98,7 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return !floor.isEmpty() && floor.intersects(lost(floor));
     }
 
-    /** Whether this version vector has few enough ranges of write ids to be decoded. */
+    /** Whether the number of write id ranges is within the limit that the decoder accepts. */
     public boolean fits() {
         int runs = seen.runCount() + listed.runCount() + pruned.runCount() + strays.runCount();
         return runs + closed.runCount() <= RowCodec.RUNS_MAX;

@@ -14,9 +14,9 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
     private static final int DOT_BYTES = 2 * Long.BYTES;
 
     /**
-     * The response to this message if this member is not running the keyspace: a refusal for a
-     * write, otherwise none. An unanswered write would have an unknown outcome, whereas other
-     * requests can simply be retried.
+     * The response to this message if this member is not running the keyspace. A write gets a
+     * refusal, because without a response its outcome would be unknown. Other requests get no
+     * response, because their senders can simply retry them.
      */
     public Optional<RingEnvelope> refusal() {
         if (!(message instanceof RingMessage.Coordinate write)) return Optional.empty();

@@ -11,7 +11,7 @@ import io.quorate.core.BudgetShare;
  */
 public record RingMemory(BudgetShare unsynced, BudgetShare requests, BudgetShare inbox) {
 
-    /** Creates the memory shares for another quorum keyspace, from the same node-wide budgets. */
+    /** Creates the memory quotas of another quorum keyspace, within the same node-wide budgets. */
     public RingMemory another() {
         return new RingMemory(unsynced.newShare(), requests.newShare(), inbox.newShare());
     }

@@ -21,8 +21,8 @@ public sealed interface RingMessage {
 
     /**
      * A message that is dropped unless sender and receiver have fsynced the same version of the
-     * replica set. A replica that has fsynced a version also has all its writes from earlier
-     * versions on disk.
+     * replica set. Once a replica has fsynced a version, all writes that it made under earlier
+     * versions are on its disk too.
      */
     sealed interface SameVersion extends RingMessage {}
 
@@ -30,7 +30,7 @@ public sealed interface RingMessage {
      * Asks a replica to coordinate a write. Never resent, and sent to a second replica only after a
      * refusal.
      *
-     * @param observed what the writer has read: the causal context, and the values that it keeps
+     * @param observed the writer's causal context, and the values that it read but does not replace
      * @param w the write quorum; 0 for the keyspace's default, which may change while the write
      *     waits
      * @param hasContext whether the client gave a causal context, even an empty one
@@ -127,7 +127,7 @@ public sealed interface RingMessage {
 
     /**
      * The response to a {@link Pull}: a page of the requested writes with their keys and rows.
-     * {@code closed} has the requested ids for which no replica has a write.
+     * {@code closed} lists the requested write ids that are known to be unused on every replica.
      */
     record Missing(SortedMap<Dot, Bytes> changes, RowPage page, DotSet closed) implements Fenced {}
 

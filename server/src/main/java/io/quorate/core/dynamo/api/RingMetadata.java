@@ -55,16 +55,17 @@ public record RingMetadata(
                 && ring.seatOf(self).equals(OptionalInt.of(seat));
     }
 
-    /** The metadata after a restore from backup. The rows count as complete, unless corrupt. */
+    /** The metadata after a restore. Unless the rows are corrupt, they are marked as complete. */
     public RingMetadata restored(Ring restored) {
         boolean isCorrupt = dataState instanceof DataState.Corrupt;
         return with(restored).with(isCorrupt ? dataState : new DataState.Joined(Dot.SEATS_MAX));
     }
 
     /**
-     * A copy of this metadata with a newer version of the ring. The first replicas after a restore
-     * all start with the backup's rows. If this node is one of them, it may serve at once. A
-     * replica that is added later may have missed writes, and must catch up first.
+     * A copy of this metadata with a newer version of the ring (replica set). If this node is one
+     * of the initial replicas of a restored keyspace, it may serve at once, because they all start
+     * with the backup's rows. A replica added later may have missed writes, and must catch up
+     * first.
      */
     public RingMetadata withNewRing(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

@@ -102,10 +102,11 @@ public sealed interface RingReply {
             implements RingReply {}
 
     /**
-     * The result of a repair. The replicas agree if none is behind or silent.
+     * The result of a repair. The replicas agree if {@code behind} and {@code silent} are empty.
      *
-     * @param behind the replicas that lack writes that another had when the repair began, or whose
-     *     rows differ
+     * @param behind the replicas whose rows differ, or that lack a write that another replica had
+     *     when the repair began
+     * @param silent the replicas that did not respond
      */
     record Compared(List<NodeId> replicas, List<NodeId> behind, List<NodeId> silent)
             implements RingReply {}

@@ -39,9 +39,9 @@ public sealed interface RingRequest {
         /** Responds as soon as R replicas have answered, and repairs in the background. */
         BACKGROUND,
         /**
-         * Like BACKGROUND, but the client's session token covers only the writes that the R
-         * answering replicas have. Later reads with that token then never wait for a write that
-         * exists only on a dead replica.
+         * Like BACKGROUND, but for a backup's reads. The returned session token covers only the
+         * writes that the R answering replicas have. So later reads with that token never wait for
+         * a write that exists only on a dead replica.
          */
         BACKGROUND_FOR_BACKUP
     }

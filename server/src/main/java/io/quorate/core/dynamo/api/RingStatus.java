@@ -33,7 +33,7 @@ public record RingStatus(
         List<Peer> peers,
         Map<Count, Long> counts) {
 
-    /** Builds a member's status from its metadata. Missing counters are 0. */
+    /** Builds a member's status from its metadata. Statistics not in {@code counted} are 0. */
     public static RingStatus of(
             RingMetadata metadata,
             ReplicaCondition condition,

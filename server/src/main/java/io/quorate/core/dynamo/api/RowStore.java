@@ -40,8 +40,8 @@ public interface RowStore {
     Row row(Bytes key);
 
     /**
-     * The first page of rows in a range, labelled with the version vector {@code seen}. Throws
-     * {@code CorruptRowException} if a row is corrupt.
+     * Reads the first page of rows in a range. The page carries {@code seen} as its version vector.
+     * Throws {@code CorruptRowException} if a row is corrupt.
      */
     RowPage page(ScanRange span, DotSet seen);
 

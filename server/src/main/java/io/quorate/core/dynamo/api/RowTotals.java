@@ -10,10 +10,10 @@ import java.util.List;
 /**
  * Running totals over a replica's rows, updated with each change.
  *
- * @param keys the rows with a value
- * @param conflicts the rows with several values
- * @param bytes the size of those keys and values
- * @param tombstones the rows with a tombstone that is not pruned yet
+ * @param keys the number of rows with a value
+ * @param conflicts the number of rows with several values
+ * @param bytes the size of the keys and values of all rows with a value
+ * @param tombstones the number of rows with a tombstone that is not pruned yet
  * @param digest a hash of the values' write ids. Tombstones and causal contexts do not count,
  *     because replicas drop them at different times
  */

@@ -143,10 +143,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     /** Asks the leader which slot must be applied before a linearizable read is served. */
     record ReadIndex(long context) implements PaxosMessage {}
 
-    /** The response to a {@link ReadIndex}; without a slot if no leader could confirm one. */
+    /** The response to a {@link ReadIndex}. It has no slot if no leader confirmed the read. */
     record ReadIndexReply(long context, OptionalLong slot) implements PaxosMessage {}
 
-    /** The leader of a round wants the receiver to begin a ballot at once. */
+    /** A leadership transfer: the leader of this round asks the receiver to campaign at once. */
     record TakeOver(long round) implements PaxosMessage {}
 
     /** The sender knows that the receiver was removed from the group, for good. */

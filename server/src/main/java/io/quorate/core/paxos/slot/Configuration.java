@@ -9,8 +9,8 @@ import io.quorate.core.vote.Quorums;
  * A membership and its quorums. It governs the slots after its own log entry, up to and including
  * the next membership entry.
  *
- * @param slot the slot of this membership's entry. It may be a later slot if the node got the
- *     membership from the state machine instead of the log
+ * @param slot the slot of this membership's log entry. If the node got the membership from the
+ *     state machine instead of the log, this value may be higher than the entry's real slot
  */
 public record Configuration(long slot, Members members, Quorums quorums) {
 

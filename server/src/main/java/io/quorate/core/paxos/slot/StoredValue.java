@@ -4,8 +4,8 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.paxos.synod.Vote;
 
 /**
- * The value that this node stores for a slot, the last round in which it was accepted, and the
- * ticket of the write that makes it durable.
+ * The value that this node stores for a slot, and the last round in which it was accepted. {@code
+ * ticket} is the sequence number of the journal write that makes the value durable.
  */
 public record StoredValue(Entry value, long round, long ticket) {
 

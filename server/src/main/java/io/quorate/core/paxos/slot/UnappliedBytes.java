@@ -4,7 +4,7 @@ import io.quorate.core.engine.Entry;
 
 import java.util.ArrayDeque;
 
-/** Counts the bytes of values, in the order of their slots, until they are applied. */
+/** Tracks the total size of the values that are not applied yet. Add values in slot order. */
 public final class UnappliedBytes {
 
     private final ArrayDeque<Entry> values = new ArrayDeque<>();

@@ -10,7 +10,7 @@ import java.util.SortedSet;
  * promises each round to one proposer, and phase 1 needs at least a majority, so a round and a slot
  * identify one value.
  *
- * @param proposer empty for a round that an acceptor promises to nobody
+ * @param proposer empty if unknown; the acceptor has then promised the round to no proposer
  */
 public record Ballot(long round, Optional<NodeId> proposer) {
 

@@ -6,11 +6,11 @@ import io.quorate.core.engine.LogId;
 /**
  * The no-op with which a new leader fills gaps in the log.
  *
- * <p>A gap means that an old leader's command may be lost while its next command is chosen. But a
- * command may depend on the entry before it, such as an earlier pipelined write or a timestamp. So
- * every replica applies a command as a no-op unless the entry just before it is from the same
- * ballot. This rule also cancels an old leader's commands that come after a newer leader's first
- * no-op in the log.
+ * <p>A gap may stand for an old leader's lost command, although that leader's next command was
+ * chosen. That next command may depend on the lost one, such as a pipelined write or a timestamp.
+ * So a replica executes a command only if the entry just before it is from the same ballot, and
+ * otherwise treats the command as a no-op. This rule also cancels an old leader's commands that
+ * come after a newer leader's first no-op in the log.
  */
 public final class NoOpFiller {
 

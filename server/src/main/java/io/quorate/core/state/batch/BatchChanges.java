@@ -82,7 +82,7 @@ public final class BatchChanges implements StateTable {
         return rows;
     }
 
-    /** A view of the store, which does not have this batch yet. The caller closes it. */
+    /** A view of the store without this batch's changes. The caller must close the view. */
     StoreView storeView() {
         return store.view();
     }

@@ -46,11 +46,11 @@ public final class EntryChanges {
     /**
      * What one change does to a key. The rows are decoded once, when the change is created.
      *
-     * @param row the key's row key in LATEST, the table of current versions
+     * @param row the stored form of the key in LATEST, the table of current versions
      * @param live the key's version before the change; empty if the key did not exist
-     * @param left the new version; empty for a delete
-     * @param head the metadata of the superseded version
-     * @param lease the lease of the new version; 0 for none
+     * @param left the key's version after the change; empty for a delete
+     * @param head the metadata of the version before the change
+     * @param lease the lease of the version after the change; 0 for none
      */
     public record Change(
             Bytes row,
@@ -186,9 +186,9 @@ public final class EntryChanges {
     }
 
     /**
-     * Stores an overwritten or deleted version. Some versions also get a row in HISTORY, the sparse
-     * index of old versions. One log entry adds at most one HISTORY row per key, for the first
-     * version that qualifies. All earlier versions can be reached from that row.
+     * Stores an overwritten or deleted version. Deletes and every 16th version of a key also get a
+     * row in HISTORY, the sparse index of old versions. If one log entry has several such versions
+     * of a key, only the first gets a row. All earlier versions can be reached from that row.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

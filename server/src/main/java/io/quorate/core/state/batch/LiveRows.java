@@ -62,8 +62,8 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // Scans remember which key ranges are empty. Discard that knowledge for the current log
-        // entry's changes, because the entry may still write into those ranges.
+        // A scan remembers which key ranges are empty. For the current log entry's changes, use a
+        // throwaway record of these ranges, because the entry may still write into them.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(
@@ -87,8 +87,8 @@ final class LiveRows {
     }
 
     /**
-     * The layer whose next key may come first, judged by each layer's lower bound for that key. The
-     * layers are the store, the batch and the current log entry. No two bounds are equal.
+     * Picks the layer with the smallest lower bound for its next key. The layers are the store, the
+     * batch and the current log entry. No two layers have the same bound.
      */
     private static Optional<ScanLayer> first(List<ScanLayer> layers) {
         Optional<ScanLayer> first = Optional.empty();

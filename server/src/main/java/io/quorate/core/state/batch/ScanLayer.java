@@ -17,9 +17,9 @@ import java.util.function.Predicate;
  * Iterates over one layer of {@link LiveRows}: the store, the batch's changes or the log entry's
  * changes. It skips the rows that a later layer has changed.
  *
- * <p>Reading the skipped rows and one row of lookahead takes time, but the log entry's {@code
- * EntryBudget} limits only the returned rows. To avoid repeating that work, a scan records the
- * ranges in which it found nothing to return. Later scans for the same log entry skip those ranges.
+ * <p>The log entry's {@code EntryBudget} limits only the returned rows. It does not limit the time
+ * spent on skipped rows and on one row of lookahead. To spend that time only once, a scan records
+ * the ranges in which it found nothing to return. Later scans for the same entry skip them.
  */
 final class ScanLayer {
 
@@ -36,8 +36,8 @@ final class ScanLayer {
 
     /**
      * @param source opens an iterator over the layer's rows in a key range
-     * @param skipped the key ranges in which earlier scans for the same log entry found nothing to
-     *     return
+     * @param skipped the key ranges to skip, because earlier scans for the same log entry found no
+     *     rows to return in them
      */
     ScanLayer(
             Span range,

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class IncrementalDigest implements StateTable {
 
-    /** Enough to cache the often-changed metadata rows: the clock row and busy keyspaces' rows. */
+    /** The row cache's size. It fits the hot metadata rows: the clock's and busy keyspaces'. */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();

@@ -11,9 +11,10 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Hashes a row to 128 bits: MurmurHash3_x64_128 (Austin Appleby, 2011, in the public domain) of
- * {@code length of the key (4), key, value}, seeded by the column family. SMHasher has its test
- * value. It mixes 16 bytes at a time, which plain Java does at memory speed. Not thread-safe.
+ * Hashes a row to 128 bits with MurmurHash3_x64_128 (Austin Appleby, 2011, in the public domain).
+ * The input is the key's length in 4 bytes, the key and the value; the seed is the column family.
+ * The SMHasher test suite publishes a value to verify the algorithm against. The hash mixes 16
+ * bytes at a time, which plain Java does at memory speed. Not thread-safe.
  */
 final class RowHash {
 

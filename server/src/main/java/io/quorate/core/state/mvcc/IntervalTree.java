@@ -109,7 +109,7 @@ public final class IntervalTree<T> {
         return up;
     }
 
-    /** Finds the values of all spans that contain a key, given in its stored form. */
+    /** Finds the values of all spans that contain a key. {@code row} is the key as stored. */
     public void find(Bytes row, Consumer<T> found) {
         find(root, row, found);
     }

@@ -99,7 +99,7 @@ public record KeyValueView(
     }
 
     /**
-     * A page of changes before {@link #compactedRevision}, which can be removed.
+     * A page of the changes that can be removed because they precede {@link #compactedRevision}.
      *
      * @param from where the last page ended
      * @param rowsMax the limit on the number of changes

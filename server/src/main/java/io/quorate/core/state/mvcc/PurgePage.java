@@ -8,12 +8,12 @@ import io.quorate.core.store.StoreBatch;
 import java.util.List;
 
 /**
- * A page of rows of HISTORY (the index of old versions) that point to compacted changes, and so
- * must be removed before those changes.
+ * One batch of rows to purge from HISTORY, the index of old versions. These rows point to compacted
+ * changes, so they must be removed before the changes themselves.
  *
- * @param next the change after the last one of the page
- * @param indexRows the rows of HISTORY that point to the changes of the page
- * @param rows the number of changes in the page
+ * @param next the first change after those that this batch covers
+ * @param indexRows the HISTORY rows to remove
+ * @param rows the number of changes that this batch covers
  */
 public record PurgePage(ChangeId next, List<Bytes> indexRows, int rows) implements PurgeRows {
 

@@ -13,7 +13,7 @@ public final class RangeCounts {
 
     record Segment(KeySpan span, long keys) {}
 
-    /** The key counts at one revision, by each segment's first key. The map is never changed. */
+    /** The key counts of subranges at one revision, by start key. The map is never changed. */
     record Segments(long revision, NavigableMap<Bytes, Segment> byStart) {}
 
     private Segments newest = new Segments(0, new TreeMap<>());

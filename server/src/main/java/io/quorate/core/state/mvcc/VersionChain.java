@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Finds the version that a key had at a past revision (MVCC). A row of CHANGES (the table of
- * changes by revision) has the version that the change superseded, and each version names the
- * change that made it. So there is a chain from a key's latest version back to its creation. The
- * table HISTORY indexes the chain at every {@link #STRIDE}th version and at each delete, so no walk
- * is longer than the stride.
+ * Finds the version that a key had at a past revision (MVCC). The table CHANGES has a row for each
+ * change, which holds the version that the change replaced. Each version names the change that made
+ * it. So a key's versions form a chain, from the latest back to the first. The table HISTORY
+ * indexes every {@link #STRIDE}th version and each delete, so a search walks at most that many
+ * versions. The result is a skip list with two levels, after Pugh.
  *
  * <p>The index is sparse because its rows are expensive. Rows of CHANGES are always appended at the
- * end. Rows of HISTORY arrive in random key order, and each costs a search through cold memory and
- * takes part in many compactions. The result is a skip list with two levels, after Pugh.
+ * end. Rows of HISTORY arrive in random key order, so each insert searches memory that is not
+ * cached, and each row takes part in many compactions.
  */
 public final class VersionChain {
 
@@ -40,8 +40,8 @@ public final class VersionChain {
      * The version that a key had at a revision; empty if the key did not exist then.
      *
      * @param latest the key's current version, if it has one
-     * @param indexed looks in the sparse history index for the key's first change after {@code
-     *     revision}. This method walks back from that change through older versions
+     * @param indexed supplies the key's first change after {@code revision} that is in the sparse
+     *     history index. The search walks back from that change through older versions
      */
     static Optional<Version> versionAt(
             StoreView view,

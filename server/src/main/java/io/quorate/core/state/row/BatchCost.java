@@ -26,7 +26,7 @@ public final class BatchCost {
         bytes += ROW_BYTES + size;
     }
 
-    /** Counts other work as if it were this many row bytes, which take as long to process. */
+    /** Counts work other than rows, given as the number of row bytes that would take as long. */
     public void countWork(int asBytes) {
         bytes += asBytes;
     }

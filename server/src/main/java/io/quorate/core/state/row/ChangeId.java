@@ -6,7 +6,7 @@ package io.quorate.core.state.row;
  */
 public record ChangeId(long revision, int ordinal) implements Comparable<ChangeId> {
 
-    /** The id of a revision's first change. No change with this id needs to exist. */
+    /** The id that a revision's first change would have, whether or not that change exists. */
     public static ChangeId first(long revision) {
         return new ChangeId(revision, 0);
     }

@@ -12,9 +12,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Caches ranges of a column family that hold only tombstones and were expensive to scan. The
- * database must skip every deleted row that it still keeps for an open view; with this cache it
- * does so only once. Results do not depend on the cache, so it may differ between replicas.
+ * Caches key ranges of a column family that hold only tombstones and were expensive to scan. The
+ * database keeps deleted rows while an open view needs them, and every scan must step over them.
+ * With this cache, only the first scan does. The cache never changes a scan's result, so it may
+ * differ between replicas.
  */
 public final class EmptyRanges {
 

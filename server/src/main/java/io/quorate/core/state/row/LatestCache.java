@@ -55,7 +55,7 @@ public final class LatestCache {
         owner = 0;
     }
 
-    /** How many rows all caches in the shared memory hold, for tests. */
+    /** For tests: the total rows in this cache and all others that share its memory. */
     int size() {
         return rows.size();
     }

@@ -69,8 +69,9 @@ import java.util.TreeMap;
 public final class RowLayout {
 
     /**
-     * The newest on-disk format of the store, used at {@link ClusterVersion} 9. A store with a
-     * higher format number was written by a newer release.
+     * The newest on-disk format of the store. Formats have their own numbering: {@link
+     * ClusterVersion} 9 uses format 11. A store with a higher format was written by a newer
+     * release.
      */
     public static final int FORMAT = 11;
 
@@ -165,7 +166,7 @@ public final class RowLayout {
         }
     }
 
-    /** Encodes a map as a row's value: each key and its value in eight bytes, ascending. */
+    /** Encodes a map as a row's value, in key order. Each key and each value takes eight bytes. */
     public static Bytes longMap(NavigableMap<Long, Long> map) {
         var to = new RowWriter(map.size() * 2 * Long.BYTES);
         map.forEach((key, value) -> to.fixedLong(key).fixedLong(value));
@@ -242,7 +243,7 @@ public final class RowLayout {
                 BigEndian.getInt(key.array(), key.arrayOffset() + Long.BYTES));
     }
 
-    /** Extracts the changed key's row key from the value of a row of the change log. */
+    /** Given the value of a change log row, returns the row key of the key that was changed. */
     public static Bytes changedKey(Bytes change) {
         return change.slice(0, keyEnd(change));
     }
@@ -266,7 +267,7 @@ public final class RowLayout {
         return ordinal == 0 ? Bytes.EMPTY : varint(ordinal);
     }
 
-    /** The change that a row of HISTORY (the index of old versions) points to. */
+    /** The id of the change that superseded an old version, from that version's HISTORY row. */
     public static ChangeId changeOf(Bytes history, Bytes value) {
         int ordinal =
                 value.isEmpty() ? 0 : new RowReader(value, "a row of the history").intVarint();

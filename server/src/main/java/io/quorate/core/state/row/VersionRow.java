@@ -18,7 +18,7 @@ public record VersionRow(Bytes head, Bytes tail) {
 
     private static final int LEASE = 1;
 
-    /** A flag: the row stores its change's position in the revision. Position 0 is omitted. */
+    /** Flag: the row has the change's position within its revision. Not set for position 0. */
     private static final int ORDINAL = 2;
 
     /** A flag: the version was superseded by a delete. */

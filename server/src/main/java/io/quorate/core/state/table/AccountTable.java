@@ -19,7 +19,7 @@ import io.quorate.core.store.Store;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The users and roles in group 1, or another group's copy of them. */
+/** The users and roles. The metadata group holds the original, and other groups hold copies. */
 public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
@@ -27,7 +27,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     /** Checking one grant counts as this many bytes toward the size limit of an apply batch. */
     private static final int GRANT_COST_BYTES = 2;
 
-    /** The bytes that indexing one permission counts toward the work limit of an apply batch. */
+    /** Indexing one grant counts as this many bytes toward the size limit of an apply batch. */
     private static final int INDEX_COST_BYTES = 64;
 
     private final KeyspaceTable keyspaces;

@@ -9,7 +9,8 @@ import io.quorate.core.store.RowWriter;
  * The stored outcome of a registered client's write, from which a retry is answered.
  *
  * @param fingerprint distinguishes a retry from a different write that reuses the sequence number
- * @param user the user who made the write; 0 if that user owns the client. A 0 is not stored
+ * @param user the id of the user who made the write, or 0 if that user owns the client's
+ *     registration. The encoding omits a 0
  */
 record CachedOutcome(long fingerprint, long user, Bytes outcome) {
 

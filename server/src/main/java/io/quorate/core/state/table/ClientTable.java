@@ -164,7 +164,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
                 : refused(new Rejection.SequenceReused(once.sequence()));
     }
 
-    /** Records the outcome of a client's change, which was applied or refused. */
+    /** Records the outcome of a client's write, whether the write was applied or refused. */
     public void recordOutcome(Command.Once once, Outcome outcome, Owner owner) {
         RegisteredClient before = find(once.client()).orElseThrow();
         RegisteredClient after = before.afterWrite(once.sequence(), once.lowestUnanswered());

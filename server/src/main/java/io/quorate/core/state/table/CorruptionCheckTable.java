@@ -31,7 +31,7 @@ public final class CorruptionCheckTable implements StateTable {
     /** The row with the index of the last digest comparison that found a divergence. */
     private static final Bytes DIVERGED_AT_KEY = Bytes.utf8("dd");
 
-    /** The key of the row with the operator's last {@link Command.KeepState} in this divergence. */
+    /** The row with the operator's last {@link Command.KeepState} since the replicas diverged. */
     private static final Bytes CHOSEN_KEY = Bytes.utf8("dk");
 
     private record Comparison(long at, DigestReports reports, DigestVerdict verdict) {
@@ -105,7 +105,7 @@ public final class CorruptionCheckTable implements StateTable {
         return committedChosen;
     }
 
-    /** Records the member whose state the operator chose to keep, if the replicas still diverge. */
+    /** If the replicas still diverge, records which member's state the operator chose to keep. */
     public Outcome keep(Command.KeepState keep, StoreBatch batch) {
         if (pending.isDiverged()) {
             pendingChosen = Optional.of(keep.member());

@@ -29,7 +29,7 @@ public final class InitialState {
 
     private InitialState() {}
 
-    /** What this group adds to a log index to form a lease or client id; 0 in group 1. */
+    /** The base added to a log index to form a lease or client id; 0 in the metadata group. */
     public static long idBase(Store store) {
         return RowLayout.number(store, ID_BASE_KEY);
     }

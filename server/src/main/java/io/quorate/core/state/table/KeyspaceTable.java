@@ -54,8 +54,9 @@ public final class KeyspaceTable implements StateTable {
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
     /**
-     * Whether a deleted keyspace's rows are left in the store. False only in group 1. Every other
-     * group holds just one keyspace, so deleting that keyspace drops the group's whole store.
+     * Whether to skip removing a deleted keyspace's rows. False in group 1, which holds many
+     * keyspaces. True in every other group: it holds one keyspace, and deleting that keyspace drops
+     * the group's whole store.
      */
     private final boolean keepsDeleted;
 
@@ -91,7 +92,7 @@ public final class KeyspaceTable implements StateTable {
         return BigEndian.getInt(key.array(), key.arrayOffset() + 1);
     }
 
-    /** Counts a keyspace's keys and bytes by a scan, for a store with no row of these totals. */
+    /** Counts a keyspace's keys and bytes by a scan. Used if the store has no saved totals. */
     private static Usage countUsage(Store store, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);

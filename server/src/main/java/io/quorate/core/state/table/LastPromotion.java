@@ -13,7 +13,7 @@ import io.quorate.core.store.Varints;
  *
  * @param idsSkipped how many ids of leases and clients all failovers have skipped
  * @param firstId clients with lower ids are refused: their acknowledged writes may be lost
- * @param time the time on the replicated clock at which every lease counts as renewed
+ * @param time every lease counts as renewed at this time on the replicated clock
  */
 public record LastPromotion(long idsSkipped, long firstId, long time) {
 

@@ -22,7 +22,7 @@ public final class LeaseKeyReader implements AutoCloseable {
     private Optional<StoreView> view = Optional.empty();
     private Optional<StoreCursor> ttlCursor = Optional.empty();
 
-    /** The lower bound of {@code ttlCursor}, which cannot seek before it. */
+    /** The key at which {@code ttlCursor} was opened. That cursor cannot seek to a lower key. */
     private Bytes first = Bytes.EMPTY;
 
     public LeaseKeyReader(Supplier<StoreView> views) {

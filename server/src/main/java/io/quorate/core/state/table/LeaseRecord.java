@@ -9,10 +9,10 @@ import io.quorate.core.store.Varints;
 /**
  * A lease's time to live and deadline. When the lease ends, its keys are removed.
  *
- * @param ttlNanos the full time to live. It is 0 if the lease has ended but a transaction has
- *     locked one of its keys; the removal is then retried at the deadline
+ * @param ttlNanos the full time to live. 0 means that the lease has ended, but a transaction's lock
+ *     on one of its keys has postponed their removal until {@code deadline}
  * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
- *     ended, but still has keys
+ *     ended and its remaining keys are due for removal now
  * @param user the owner's id; 0 if there is no owner, and the stored row then omits it
  */
 record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringTable.Row {
@@ -34,7 +34,7 @@ record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringT
 
     /**
      * Adds a TTL to the time, capped at {@code Long.MAX_VALUE}. Without the cap, the longest TTL
-     * would overflow once the clock has run for seven years.
+     * (about 285 years) would overflow once the clock has run for seven years.
      */
     private static long deadline(long now, long ttlNanos) {
         return now + Math.min(ttlNanos, Long.MAX_VALUE - now);

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rows of leases in {@link ColumnFamily#META}: {@code 'l', lease} has a {@link LeaseRecord},
- * and {@code 'k', lease, keyspace, key} exists for each key that is attached to one.
+ * The layout of leases in {@link ColumnFamily#META}. The row with the key {@code 'l', lease} holds
+ * a {@link LeaseRecord}. Each attached key has a row with the key {@code 'k', lease, keyspace,
+ * key}.
  */
 public final class LeaseRows {
 
@@ -28,14 +29,15 @@ public final class LeaseRows {
         return attached(lease, Bytes.EMPTY);
     }
 
-    /** The end of the rows of the keys that are attached to a lease. */
+    /** The exclusive end of the range of rows that lists a lease's attached keys. */
     static Bytes attachedEnd(long lease) {
         return attachedBegin(lease + 1);
     }
 
     /**
-     * The key of the row that attaches a user's key to a lease. {@code latest} is the row key of
-     * the user key's current version.
+     * The row key that records that a client's key is attached to a lease. {@code latest}
+     * identifies the client's key: it is that key's row key in LATEST, the table of current
+     * versions.
      */
     public static Bytes attached(long lease, Bytes latest) {
         byte[] to = new byte[HEAD_BYTES + latest.size()];

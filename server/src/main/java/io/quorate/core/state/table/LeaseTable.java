@@ -60,7 +60,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
     private final BatchCost cost;
 
-    /** Caches the key of each recent TTL lease, which saves a seek in the store. */
+    /** For recent leases that implement a key's TTL, caches that key. Saves a seek in the store. */
     private final LatestCache ttlKeyCache;
 
     public interface KeyVisitor {

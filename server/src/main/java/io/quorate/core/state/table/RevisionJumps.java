@@ -10,16 +10,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The revisions that this history skipped. A restored cluster begins far above the backup's last
- * revision ({@code RestoreEpoch}), because the old cluster may have used more revisions after the
- * backup. So a skipped revision can only come from the old cluster. A site promotion, a recovery
- * from a lost majority and an import from etcd skip revisions for the same reason.
+ * The revision numbers that this cluster has skipped. A restored cluster begins far above the
+ * backup's last revision ({@code RestoreEpoch}), because the old cluster may have used more
+ * revisions after the backup. So if a client names a skipped revision, it got that revision from
+ * the old cluster. A site promotion, a recovery from a lost majority and an import from etcd skip
+ * revisions for the same reason.
  */
 public final class RevisionJumps {
 
     /**
-     * The key of the row in {@link ColumnFamily#META} that lists the skipped revision ranges. The
-     * row counts as history, so the state's digest does not cover it.
+     * The key of the row in {@link ColumnFamily#META} that lists the skipped revision ranges. Like
+     * the MVCC history, this row is left out of the state's digest.
      */
     public static final Bytes KEY = Bytes.utf8("pj");
 
@@ -52,9 +53,9 @@ public final class RevisionJumps {
     }
 
     /**
-     * The revision at which a watch resumes, if the watch has seen everything before {@code
-     * revision}. Normally that is {@code revision} itself. If the history skipped both {@code
-     * revision} and its predecessor, the watch resumes after the skipped range.
+     * Where a watch resumes after seeing everything before {@code revision}. Normally that is
+     * {@code revision} itself. But revision numbers can be skipped, as at a restore. If both {@code
+     * revision} and the number before it were skipped, the watch resumes after the gap.
      */
     public long watchableFrom(long revision) {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A transaction across groups, as its coordinator keeps it until it is closed.
+ * The coordinator's record of a cross-group transaction, kept until the transaction is closed.
  *
- * @param rightsVersion the version of the accounts that authorized the coordinator's part. No part
- *     is checked against an older one
- * @param client the id of the exactly-once client that sent it; 0 if none
- * @param bytes the size of its row
+ * @param rightsVersion the version of the users and roles that authorized the coordinator's part.
+ *     No other group checks its part against an older version
+ * @param client the id of the exactly-once client that sent the transaction; 0 if none
+ * @param bytes the size of this record's row in the store
  */
 public record Transaction(
         TxnId id,

@@ -117,7 +117,7 @@ public final class TxnTable {
                 || locks.conflictsWith(keys);
     }
 
-    /** Whether a command must wait for a transaction. Almost free while there are none. */
+    /** Whether a command must wait for a transaction. The check is cheap if none is open. */
     public boolean blocks(Command command) {
         return !isIdle() && blocks(Footprint.of(command));
     }
@@ -150,7 +150,7 @@ public final class TxnTable {
         return Optional.ofNullable(coordinated.get(id.number()));
     }
 
-    /** Whether a transaction that this group coordinates was aborted or finished everywhere. */
+    /** Whether a transaction coordinated here has either aborted, or finished in all groups. */
     public boolean hasClosed(TxnId id) {
         return id.number() <= lastNumber
                 && coordinated(id).map(Transaction::isAborted).orElse(true);
@@ -221,7 +221,7 @@ public final class TxnTable {
         skipNumbers();
     }
 
-    /** The hash of a transaction's id, added to the {@link #checksums} when it finishes. */
+    /** The hash of a transaction's id. Finishing the transaction adds it to {@link #checksums}. */
     public long hash(TxnId id) {
         return digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
     }
@@ -304,8 +304,8 @@ public final class TxnTable {
 
     /**
      * Finds the groups that disagree on which of their shared transactions were applied, by
-     * comparing their {@link #checksums}. If a group's checksums are missing, {@code hasEnded}
-     * tells whether that group was deleted.
+     * comparing their {@link #checksums}. If one group has a checksum for a missing group, that is
+     * a disagreement too, unless {@code hasEnded} says that the missing group was deleted.
      */
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {

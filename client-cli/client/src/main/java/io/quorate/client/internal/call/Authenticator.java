@@ -85,7 +85,7 @@ public final class Authenticator {
     private Optional<Failure> failure = Optional.empty();
     private long failedNanos;
 
-    /** {@code token} is one to reuse, which another client obtained with the same password. */
+    /** Reuses {@code token}, if given, which another client obtained with the same password. */
     Authenticator(ClientContext core, Optional<Login> credentials, Optional<Bearer> token) {
         this.core = core;
         this.password = credentials.filter(given -> given.user().isPresent());
@@ -169,9 +169,9 @@ public final class Authenticator {
 
     /**
      * Handles a failed sign-in. If authentication is disabled or unsupported, the client continues
-     * anonymously. After any other failure, an anonymous client stays anonymous until a member
-     * rejects its calls. Its user may not exist yet, because an operator can add users only after
-     * enabling authentication.
+     * anonymously. After any other failure, a client that was already anonymous stays so until a
+     * member rejects its calls. The reason is that an operator can add users only after enabling
+     * authentication, so the client's user may not exist yet.
      */
     private void signInFailed(Failure why) {
         long nowNanos = System.nanoTime();

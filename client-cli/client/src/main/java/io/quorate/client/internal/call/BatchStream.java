@@ -301,7 +301,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             call.cancel("given up by the caller", null);
         }
 
-        /** Tells the authenticator, in case the token is stale. Returns the same rejection. */
+        /** Reports a rejection to the authenticator, as the token may be stale, and returns it. */
         private Input.Refused noted(Input.Refused why) {
             core.authenticator.refused(bearer, why.reason());
             return why;

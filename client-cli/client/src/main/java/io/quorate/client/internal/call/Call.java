@@ -123,7 +123,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return this;
     }
 
-    /** Records this call's duration in the metrics. Public API calls are timed separately. */
+    /** Turns on duration metrics for this internal call. Public API calls are timed elsewhere. */
     final Call<Q, R> timed() {
         isTimed = true;
         begunNanos = System.nanoTime();
@@ -276,7 +276,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return route.isPresent();
     }
 
-    /** Records the route when an attempt is refused because its keyspace is in another group. */
+    /** Caches the keyspace's correct group, after the wrong group has refused an attempt. */
     void routed(KeyspaceRoute route) {
         core.routes.learn(route);
     }

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A call that is made of several steps, such as a lookup and then a request. It is made on the
- * caller's thread and runs on the event loop. It keeps the caller's gRPC context, so that
- * interceptors see that context in each step.
+ * A call with several steps, such as a lookup and then a request. It is constructed on the caller's
+ * thread and runs on the event loop. It keeps the caller's gRPC context, so that interceptors see
+ * that context in each step.
  */
 public abstract class CallerTask implements LoopTask {
 

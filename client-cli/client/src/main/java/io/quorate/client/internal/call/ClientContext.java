@@ -41,7 +41,7 @@ public final class ClientContext {
     private int outstanding;
     private volatile boolean closed;
 
-    /** If present, {@code token} is reused from another client that has the same password. */
+    /** {@code token}, if present, is the auth token of another client with the same password. */
     public ClientContext(ClientSettings settings, Optional<Authenticator.Bearer> token) {
         Optional<String> exposed = settings.exposedEndpoint();
         if (settings.login().isPresent() && exposed.isPresent())

@@ -90,9 +90,9 @@ public final class GroupHandle {
     }
 
     /**
-     * Returns a registration, the client id under which the group deduplicates writes. Creates a
-     * new one until the maximum number is reached, and then reuses them in turn. A new one contacts
-     * the group when it is first used.
+     * Returns a registration: a client id under which the group deduplicates writes. Creates a new
+     * registration until the maximum number is reached, and then reuses them round-robin. A new
+     * registration contacts the group only when it is first used.
      */
     public SharedLookup<Registration> takeRegistration() {
         registrations.removeIf(Registration::hasExpired);

@@ -9,8 +9,8 @@ import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
 /**
- * A call that is sent either as a single RPC or in a batch on a stream. The client chooses when the
- * call begins. Runs on the client's event loop.
+ * A call that is sent either as a single RPC or in a batch on a stream. The client picks one of the
+ * two ways at the start of the call. Runs on the client's event loop.
  */
 public final class KvCall<Q extends MessageLite, R> extends CallerTask
         implements ResponseHandler<R> {

@@ -22,13 +22,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A method for keys, which the client can send as a call of its own or in a batch on a stream.
+ * A key-value method, which the client can send as a separate gRPC call or in a batch on a stream.
  *
- * @param method the gRPC method of its own call
+ * @param method the gRPC method for a separate call
  * @param withContext copies a request with another request context
  * @param onStream puts the request into an operation of a batch
- * @param resultCase the kind of result that answers it in a batch
- * @param response takes its response out of a batch's result
+ * @param resultCase the kind of result that answers the request in a batch
+ * @param response extracts the response from a batch's result
  */
 public record KvMethod<Q extends MessageLite, R>(
         MethodDescriptor<Q, R> method,

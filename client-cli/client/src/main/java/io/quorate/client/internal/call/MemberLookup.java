@@ -184,9 +184,9 @@ final class MemberLookup {
         }
 
         /**
-         * Accepts this connection if the response came from the wanted member. That needs a check,
-         * because a member of an older release answers itself instead of forwarding the request. If
-         * another lookup has found a connection meanwhile, that connection is kept: replacing it
+         * Accepts this connection if the response came from the wanted member. The check is needed
+         * because a member of an older release answers the request instead of forwarding it. If
+         * another lookup has found a connection meanwhile, that one is kept, since replacing it
          * would leak it.
          */
         private void end(StatusResponse status) {

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A request to one member, which rejects a response from any other. If a cached connection has gone
- * bad, the request is retried once on a new one, unless it changes state. Runs on the client's
- * event loop.
+ * A request to one particular member. A response from any other member is rejected. If a cached
+ * connection has gone bad, a read-only request is retried once on a new connection. Runs on the
+ * client's event loop.
  */
 public final class MemberRequest<Q extends MessageLite, R> extends CallerTask
         implements ResponseHandler<R> {

@@ -37,7 +37,7 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
     private static final int OPERATIONS_MAX = 64;
 
     /**
-     * What all attempts of a batch must have in common. A member answers them together, so they
+     * What requests must have in common to share a batch. A member answers them together, so they
      * must wait for the same replicas, with the same timeout.
      */
     public record Key(

@@ -94,8 +94,8 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
     }
 
     /**
-     * Two failures still answer the lookup. A redirect names the keyspace's group. UNSUPPORTED
-     * comes from an old server, which keeps all keyspaces in group 1.
+     * Two kinds of error still reveal the keyspace's group. A redirect names that group.
+     * UNSUPPORTED comes from an old server, which keeps all keyspaces in the metadata group.
      */
     @Override
     protected void failed(Failure why) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** The client's cache of known groups, and of each keyspace's group. Owned by the event loop. */
 public final class Routes {
 
-    /** The cache is cleared at more entries than this. By then, most are for deleted keyspaces. */
+    /** The cache is cleared above this size, where most entries are for deleted keyspaces. */
     private static final int REMEMBERED_MAX = 16_384;
 
     /** The handle of group 1, which holds the cluster's metadata. May be read from any thread. */

@@ -63,7 +63,7 @@ public final class SharedLookup<T> {
         return known;
     }
 
-    /** Sets the result and resumes the waiting calls. The result need not come from this lookup. */
+    /** Sets the result, which may have been learned elsewhere, and resumes the waiting calls. */
     void learn(T response) {
         while (!waiters.isEmpty()) {
             Waiter next = waiters.iterator().next();

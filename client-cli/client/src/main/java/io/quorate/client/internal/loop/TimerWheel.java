@@ -108,7 +108,7 @@ public final class TimerWheel {
         if (armed > 0 && !ticking) scheduleTick();
     }
 
-    /** Fires a bucket's due timers, collected first because a task may arm or disarm others. */
+    /** Fires a bucket's due timers. Lists them first, as their tasks may arm or disarm timers. */
     private void fire(Timer head, long reached, long now) {
         List<Timer> due = null;
         for (Timer timer = head.next; timer != head; timer = timer.next) {

@@ -19,7 +19,7 @@ final class BufferAllocator extends PooledByteBufAllocator {
      */
     private static final int HEADERS_BYTES = 64;
 
-    /** The log2 of the pages per chunk, which makes the pool grow by 2 MiB at a time. */
+    /** A pool chunk has 2 to the power of this many pages, so the pool grows 2 MiB at a time. */
     private static final int PIECE_ORDER = 8;
 
     static final BufferAllocator BUFFERS = new BufferAllocator();

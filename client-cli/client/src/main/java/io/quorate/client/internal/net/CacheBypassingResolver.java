@@ -40,7 +40,10 @@ public final class CacheBypassingResolver implements HostNames {
     private final Function<String, List<InetAddress>> system;
     private final Map<String, CachedLookup> lastLookups = new ConcurrentHashMap<>();
 
-    /** {@code clock} gives monotonic nanoseconds. Like the DNS cache, it must be process-wide. */
+    /**
+     * {@code clock} gives monotonic nanoseconds. All resolvers in a process must use the same
+     * clock, because they share the JVM's DNS cache.
+     */
     public CacheBypassingResolver(LongSupplier clock) {
         this(clock, SystemLookup.GETENT::find);
     }

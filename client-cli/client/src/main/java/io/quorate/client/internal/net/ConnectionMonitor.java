@@ -44,8 +44,8 @@ final class ConnectionMonitor {
     }
 
     /**
-     * Schedules a DNS lookup while connecting. A vanished address does not refuse connections, so
-     * gRPC would otherwise wait for the whole connect timeout.
+     * Schedules another DNS lookup while connecting, in case the host has moved. An address that no
+     * longer exists sends no refusal, so gRPC would otherwise wait for the whole connect timeout.
      */
     private void scheduleResolve() {
         if (isResolveScheduled || !link.hasName()) return;

@@ -27,8 +27,8 @@ final class GrpcNameResolver extends NameResolver {
     static final Args.Key<LastKnown> NAMES = Args.Key.create("quorate-names");
 
     /**
-     * Looks a name up, and returns its last known addresses if the lookup fails. Given the error,
-     * gRPC would close a healthy connection, or have no address to reconnect to. Thread-safe.
+     * Looks a name up, and returns its last known addresses if the lookup fails. If gRPC saw the
+     * error, it would close a healthy connection, or have no address to reconnect to. Thread-safe.
      */
     static final class LastKnown {
 

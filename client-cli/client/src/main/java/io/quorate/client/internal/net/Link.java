@@ -49,7 +49,10 @@ public final class Link {
     /** The least time between two DNS lookups of a name. */
     static final long RESOLVE_INTERVAL_NANOS = 250_000_000L;
 
-    /** The connect timeout. Netty's 30 s on a dead address would delay the next DNS lookup. */
+    /**
+     * The connect timeout. Netty's default is 30 s. Waiting that long on a dead IP address would
+     * delay the next DNS lookup, which may find the member's new address.
+     */
     private static final int CONNECT_MILLIS_MAX = 2_000;
 
     /** The silence after which a connection with calls is pinged, and the timeout of that ping. */

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Links {
 
     /**
-     * The most addresses whose DNS name is kept in {@link #names}. It is well above the size of the
-     * client's endpoint table, so the oldest entries are no longer in use.
+     * The size limit of {@link #names}, which maps IP addresses to DNS names. It is well above the
+     * size of the client's endpoint table, so the oldest entries are unused and safe to evict.
      */
     private static final int NAMES_MAX = 4 * Routing.ADDRESSES_MAX;
 
@@ -39,7 +39,7 @@ public final class Links {
 
     private final EndpointLinks[] byIndex = new EndpointLinks[Routing.ADDRESSES_MAX];
 
-    /** {@code routing} belongs to group 1, the metadata group. All groups share its endpoints. */
+    /** Takes the metadata group's {@code routing}, whose endpoint table all groups share. */
     public Links(ClientSettings settings, ClientLoop loop, Routing routing) {
         this.settings = settings;
         this.loop = loop;

@@ -23,7 +23,7 @@ public final class SslContexts {
 
     /** Which TLS implementation to use. */
     public enum Provider {
-        /** gRPC's BoringSSL where its native library loads, else the JDK's. */
+        /** The BoringSSL bundled with gRPC if its native library loads, else the JDK's TLS. */
         FASTEST,
         JDK
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Where a client's CAs are, and its certificate if it has one. */
+/** The paths of a client's CA certificates and, if it has them, its own certificate and key. */
 public record TlsFiles(Path ca, Optional<Identity> identity) {
 
     public record Identity(Path certificate, Path key) {}

@@ -23,7 +23,7 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     /** The largest buffer that is coalesced. Larger ones are passed on unchanged. */
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
-    /** The initial size of a coalesced buffer; small, as a full socket may queue many. */
+    /** The initial size of a coalesced buffer. Small, as many may queue up on a blocked socket. */
     private static final int FIRST_BYTES = 512;
 
     private static final int GATHERED_BYTES_MAX = 32 << 10;

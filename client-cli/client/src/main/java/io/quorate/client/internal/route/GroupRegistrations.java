@@ -20,12 +20,15 @@ public final class GroupRegistrations {
     private final Map<Integer, Place> byGroup = new HashMap<>();
     private volatile Optional<Registration> inFirst = Optional.empty();
 
-    /** The client's registration for exactly-once writes in group 1, if any. Thread-safe. */
+    /** The client's registration for exactly-once writes in the metadata group. Thread-safe. */
     public Optional<Registration> inFirst() {
         return inFirst;
     }
 
-    /** Whether the client has an unexpired exactly-once registration in group 1. Thread-safe. */
+    /**
+     * Whether the client's registration for exactly-once writes with group 1 (the metadata group)
+     * exists and has not expired. Thread-safe.
+     */
     public boolean isInFirst() {
         return inFirst.isPresent() && !inFirst.get().isExpired();
     }

@@ -21,8 +21,9 @@ import java.util.function.Function;
 
 /**
  * Routes a call to the consensus group of its keyspace. If a group refuses the call because it does
- * not hold the keyspace, the call is sent to the group that holds it now. Only group 1, which
- * stores the routes, may be asked more than once. Runs on the client's event loop.
+ * not hold the keyspace, the call is sent to the group that holds it now. The call is never sent
+ * twice to the same group, except to group 1, which stores the routing table. Runs on the client's
+ * event loop.
  *
  * @param <C> the call within one group
  */
@@ -124,9 +125,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to send a call to group 1 although its keyspace was not found. All keyspaces in group
-     * 1 share one set of leases and one history. So calls about leases or history still work after
-     * such a keyspace is deleted. False if the keyspace had its own group.
+     * Whether to send a call to group 1, the default group, although its keyspace was not found.
+     * The keyspaces in group 1 share their leases and MVCC history, so calls about those still work
+     * after one of these keyspaces is deleted. False if the keyspace had its own group.
      */
     private boolean firstGroupStandsIn(Failure why) {
         boolean isMissing =
