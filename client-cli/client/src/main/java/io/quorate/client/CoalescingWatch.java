@@ -4,7 +4,6 @@ import io.quorate.client.core.Reason;
 
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * A watch that survives two events: a compaction of changes that it still needs, and a restore of
@@ -18,12 +17,41 @@ import java.util.function.Supplier;
  */
 public final class CoalescingWatch implements AutoCloseable {
 
-    /**
-     * The current source of updates: a watch, or a read of the whole state.
-     *
-     * @param next waits for the next update; empty if another source has taken over
-     */
-    private record Source(Supplier<Optional<CoalescedUpdate>> next, Runnable close) {}
+    /** The current source of updates: a watch, or a read of the whole state. */
+    private sealed interface Source extends AutoCloseable {
+
+        /** Waits for the next update; empty if another source has taken over. */
+        Optional<CoalescedUpdate> next(CoalescingWatch reader);
+
+        @Override
+        void close();
+
+        record Changes(Watch watch) implements Source {
+
+            @Override
+            public Optional<CoalescedUpdate> next(CoalescingWatch reader) {
+                return reader.change(watch);
+            }
+
+            @Override
+            public void close() {
+                watch.close();
+            }
+        }
+
+        record State(RangePages pages) implements Source {
+
+            @Override
+            public Optional<CoalescedUpdate> next(CoalescingWatch reader) {
+                return reader.page(pages);
+            }
+
+            @Override
+            public void close() {
+                pages.close();
+            }
+        }
+    }
 
     private final KvClient client;
     private final WatchQuery query;
@@ -34,11 +62,7 @@ public final class CoalescingWatch implements AutoCloseable {
     CoalescingWatch(KvClient client, WatchQuery query) {
         this.client = client;
         this.query = query;
-        source = changes(client.watch(query));
-    }
-
-    private Source changes(Watch watch) {
-        return new Source(() -> change(watch), watch::close);
+        source = new Source.Changes(client.watch(query));
     }
 
     /**
@@ -49,7 +73,7 @@ public final class CoalescingWatch implements AutoCloseable {
      */
     public CoalescedUpdate next() {
         while (true) {
-            Optional<CoalescedUpdate> next = source.next().get();
+            Optional<CoalescedUpdate> next = source.next(this);
             if (next.isPresent()) return next.get();
         }
     }
@@ -76,7 +100,7 @@ public final class CoalescingWatch implements AutoCloseable {
     private void beginState() {
         hasPage = false;
         RangePages pages = client.linearizable().pages(range(query.keys()));
-        goOnWith(new Source(() -> page(pages), pages::close));
+        goOnWith(new Source.State(pages));
     }
 
     private static RangeQuery range(Keys keys) {
@@ -108,7 +132,9 @@ public final class CoalescingWatch implements AutoCloseable {
         hasPage = true;
         Header header = page.header();
         if (page.last())
-            goOnWith(changes(new Watch().begin(to -> WatchCall.after(header, client, query, to))));
+            goOnWith(
+                    new Source.Changes(
+                            new Watch().begin(to -> WatchCall.after(header, client, query, to))));
         return Optional.of(
                 new CoalescedUpdate.State(
                         header.node(), header.revision(), page.kvs(), isFirst, page.last()));
@@ -116,15 +142,15 @@ public final class CoalescingWatch implements AutoCloseable {
 
     /** Switches to the next source, and closes it if the watch was closed meanwhile. */
     private void goOnWith(Source next) {
-        source.close().run();
+        source.close();
         source = next;
-        if (isClosed) next.close().run();
+        if (isClosed) next.close();
     }
 
     /** Ends the watch. */
     @Override
     public void close() {
         isClosed = true;
-        source.close().run();
+        source.close();
     }
 }
