@@ -17,8 +17,8 @@ final class OptionOrder {
     private OptionOrder() {}
 
     /**
-     * Moves a command's options from before its name to after it. A wrong command line is returned
-     * unchanged, so that picocli reports the error.
+     * Moves the options that precede a subcommand's name to after that name. An invalid command
+     * line is returned unchanged, so that picocli reports the error.
      */
     static String[] behindCommand(CommandLine whole, String[] args) {
         List<String> before = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 
 import java.util.HexFormat;
 
-/** The header of a call that names the cluster for which the request is meant. */
+/** The gRPC header in which a call names the cluster that it is meant for. */
 public final class ClusterHeader {
 
     public static final Metadata.Key<String> KEY =

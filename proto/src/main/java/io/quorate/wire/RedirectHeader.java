@@ -3,9 +3,9 @@ package io.quorate.wire;
 import io.grpc.Metadata;
 
 /**
- * The header with which a client says that it finds groups and leaders by itself. A follower then
- * refuses requests that only the leader takes, and names the leader. Without the header, it
- * forwards them.
+ * The header with which a client says that it finds groups and leaders by itself. If a request
+ * needs the leader and has this header, a follower refuses the request and names the leader.
+ * Without the header, the follower forwards the request.
  */
 public final class RedirectHeader {
 

@@ -14,7 +14,10 @@ public final class TokenText {
     /** The prefix of a token's text, with the format's version. No binary token begins with it. */
     public static final String PREFIX = "q1.";
 
-    /** The prefix of a session token that covers non-metadata groups. Older clients reject it. */
+    /**
+     * The prefix of a session token that covers any group other than the metadata group. Older
+     * clients reject tokens with this prefix.
+     */
     public static final String PREFIX_OF_GROUPS = "q2.";
 
     /** The longest text that is read; a token is far shorter. */

@@ -133,9 +133,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void read() {
-            // Lift the memory limits for unauthenticated calls once the caller is identified. An
-            // etcd call starts under those limits if this node lags and does not know its
-            // credential yet.
+            // Once the caller is identified, the memory limits for unauthenticated calls no longer
+            // apply. An etcd call starts under those limits if this node lags and does not know the
+            // caller's credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             if (type != MethodType.UNARY) access.opened(this);
             // Ask for two requests, so the service can reject a unary call that sends a second.
@@ -216,7 +216,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
                     .flatMap(usage -> usage.admit(request, spec.cost(), meter));
         }
 
-        /** Takes an authorized request. A call's only request waits for the client's half-close. */
+        /** Takes an authorized request. A single-request call is served only after half-close. */
         private void accept(Q request) {
             authorizer.admitted();
             if (first.isEmpty() && !call.isStarted()) {
@@ -258,13 +258,13 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             request.ifPresent(its -> call.toService(service -> service.onMessage(its)));
         }
 
-        /** Forwards the call if another member must serve it, unless a peer has sent it. */
+        /** Forwards a client's call if another member must serve it. Never forwards a peer's. */
         private Optional<ServerCall.Listener<Q>> forward(Optional<Q> request) {
             if (port != Port.CLIENTS) return Optional.empty();
             return router.forward(spec, authorizer.group(), call, headers, request);
         }
 
-        /** Starts the method's handler in the call's group, such as {@code KvService.put}. */
+        /** Starts the method's handler, such as {@code KvService.put}, in the call's group. */
         private ServerCall.Listener<Q> startService() {
             return router.handler(authorizer.group(), call.getMethodDescriptor())
                     .startCall(call, headers);

@@ -161,7 +161,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         caller.ended(Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
     }
 
-    /** Ends the call. Tells the service in a later task, as it may be sending a response now. */
+    /** Ends the call. The service may be sending a response now, so it is told in a later task. */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
         requests.clear();

@@ -43,10 +43,10 @@ public record MethodSpec<Q>(
 
     /**
      * The keyspaces that a request names, which determine its route. If they are in several groups,
-     * the request goes to the lowest-numbered one.
+     * the request goes to the lowest-numbered group.
      *
-     * @param mayBeRing whether the request may be routed to a quorum keyspace. If not, a request
-     *     that names one goes to group 1
+     * @param mayBeRing whether the request may be routed to a quorum keyspace. If false, a request
+     *     that names a quorum keyspace goes to the metadata group (group 1)
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
@@ -68,8 +68,8 @@ public record MethodSpec<Q>(
     }
 
     /**
-     * The default spec of an API method: any member serves its calls. Only a gRPC header can select
-     * a call's consensus group, not the request's content.
+     * The default spec of an API method: any member serves its calls. A call's consensus group is
+     * selected only by a gRPC header, never by the request's content.
      *
      * @throws IllegalStateException if the method's proto file gives it no access policy
      */

@@ -114,15 +114,15 @@ public final class Router {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Send exactly-once writes and session requests to group 1, the default, instead of routing
-        // them by keyspace. A client id is valid in only one group, and the Java client 0.1.0
-        // assumes that all of a session's revisions come from group 1. If the keyspace is in
+        // Do not route exactly-once writes and session requests by keyspace. A client id is valid
+        // in only one group, and the Java client 0.1.0 assumes that all of a session's revisions
+        // come from group 1. So these requests go to group 1, the default. If the keyspace is in
         // another group, group 1 returns an error that tells the client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // A Java client, recognized by its cluster header, must first learn that a keyspace is a
-        // quorum keyspace. Only then does it send the required quorum options and causal contexts.
-        // So do not route its request to a quorum keyspace. Let group 1, the default group, refuse
-        // the request with an error that names the keyspace's kind.
+        // Do not route a Java client's request to a quorum keyspace. The client sends the required
+        // quorum options and causal contexts only after it has learned the keyspace's kind. So let
+        // group 1, the default group, refuse the request with an error that names the kind. A Java
+        // client is recognized by its cluster header.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }

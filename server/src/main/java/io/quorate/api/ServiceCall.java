@@ -95,14 +95,14 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /**
      * The tracker that counts this call toward its user's limits. If the call has no tracker yet,
-     * takes one from {@code first} and keeps it.
+     * this method gets one from the supplier {@code first}, and keeps that tracker.
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();
         return usage;
     }
 
-    /** Tells the service that the call has ended, and stops counting it toward user limits. */
+    /** Tells the service that the call has ended. The call no longer counts toward user limits. */
     void ended(Consumer<Listener<Q>> event) {
         toService(event);
         usage.ifPresent(CallUsage::ended);

@@ -84,9 +84,10 @@ public final class AccessControl {
     private long awaitedIndex;
 
     /**
-     * @param firstGroup passes requests to the local replica of group 1, which stores the users
-     * @param staleMax how long the node keeps authorizing calls while group 1 has no leader; empty
-     *     for no limit
+     * @param firstGroup passes requests to the local replica of the metadata group, which stores
+     *     the users
+     * @param staleMax how long the node keeps authorizing calls while the metadata group has no
+     *     leader; empty for no limit
      * @param passwordRounds the hash iterations for each new password
      */
     public AccessControl(
@@ -113,8 +114,8 @@ public final class AccessControl {
     }
 
     /**
-     * Sets the consensus engine from which access control learns the cluster's members and leader.
-     * It is that of group 1, which holds the cluster's metadata.
+     * Sets the consensus engine of the metadata group. Access control learns the cluster's members
+     * and leader from that engine.
      */
     public void follow(EngineView first) {
         cluster = Optional.of(first);
@@ -262,9 +263,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with group 1, which holds the users. The node must know the
-     * group's leader. It must also have applied every entry that was committed when this method
-     * last returned true.
+     * Whether this node keeps up with the metadata group, which holds the users. That requires a
+     * known leader of the group. Each call that returns true also saves the commit index, and later
+     * calls return false until this node has applied that index.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

@@ -44,7 +44,7 @@ final class CallAuditor implements AuditedCall.Origin {
         return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
-    /** Whether to refuse a call while the audit log is unwritable: only sign-in and admin calls. */
+    /** True for sign-in and admin calls, which are refused while the audit log is unwritable. */
     private static boolean needsLine(AccessPolicy policy) {
         return switch (policy) {
             case ACCESS_OPEN,

@@ -107,7 +107,10 @@ public final class CallAuthorizer {
                 : new CallAuditor(node, this).start(policy, call, headers, next);
     }
 
-    /** Reads the call's credential. It finishes at once, unless a token has to be verified. */
+    /**
+     * Reads the call's credential. This method finishes at once, unless a token has to be verified
+     * or this member must first catch up with the leader.
+     */
     public void authenticate(
             Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {
         if (port == AccessControl.Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) {
@@ -226,7 +229,7 @@ public final class CallAuthorizer {
 
     /**
      * Authorizes the call, and the request if one is given. {@code permissions} checks the request
-     * if the method's access policy depends on its contents.
+     * if the method's access policy depends on the request's contents.
      */
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
@@ -236,8 +239,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse to enable open mode, in which only anonymous callers have root's rights. This node
-        // is configured to reject anonymous callers, so nobody could sign in or add a user.
+        // Refuse to enable open mode if this node is configured to reject anonymous callers. In
+        // open mode only anonymous callers have root's rights, so nobody could sign in or add a
+        // user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());

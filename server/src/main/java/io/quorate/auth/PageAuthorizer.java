@@ -38,8 +38,8 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
 
     /**
      * Requires a signed-in user. Uses the status call's access policy, so that the console opens
-     * even on a node that has had no leader for a long time. Most other policies refuse calls
-     * there.
+     * even on a node that has had no leader for a long time. Most other policies refuse all calls
+     * on such a node.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);

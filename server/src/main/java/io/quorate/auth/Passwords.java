@@ -69,9 +69,10 @@ public final class Passwords {
     }
 
     /**
-     * Checks a password. An unknown user takes as long as a wrong password, and gets the same
-     * refusal. Each new wrong guess counts against the rate limit of the client's address. So does
-     * a guess that is dropped because the queue is full. A password found correct never counts.
+     * Checks a password. An unknown user gets the same refusal as a wrong password, after the same
+     * time. The rate limit of the client's address counts each wrong guess that is not a repeat. It
+     * also counts each guess that is dropped because the queue is full. It never counts a password
+     * that is found correct.
      */
     public void check(
             Optional<User> user,

@@ -116,7 +116,10 @@ public final class Permit {
                 : command;
     }
 
-    /** Authorizes a read, using the newer of the accounts in {@code state} and on this node. */
+    /**
+     * Authorizes a read. The users and roles come from {@code state} or from this node's replica of
+     * the metadata group, whichever is newer.
+     */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
     }

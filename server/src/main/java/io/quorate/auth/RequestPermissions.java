@@ -35,11 +35,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks the permissions that a request requires, by the names of its keyspaces. This happens
- * before validation, so that no error tells a user about a keyspace that it may not see. {@link
+ * Checks the permissions that a request requires, using the keyspace names in the request. This
+ * happens before validation, so that no error reveals a keyspace that the user may not see. {@link
  * RequiredPermissions} has the same rules for commands.
  *
- * @param group the group or ring that the call is for
+ * @param group the consensus group or quorum keyspace that the call is for
  */
 public record RequestPermissions(Privileges user, KnownRights known, GroupId group) {
 

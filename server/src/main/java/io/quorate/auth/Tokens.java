@@ -99,7 +99,7 @@ public final class Tokens {
         this.throttle = Throttle.ofSignIns(nanos);
     }
 
-    /** The key that verifies this process's tokens, once it has signed one. */
+    /** The public key that verifies this process's tokens; empty until a token is signed. */
     public Optional<Bytes> publicKey() {
         return key.map(pair -> Bytes.wrap(pair.getPublic().getEncoded()));
     }

@@ -30,8 +30,8 @@ record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
     }
 
     /**
-     * {@code /readyz}. Clients should use this node if it serves a linearizable read in group 1,
-     * its disk does not hang, and it has caught up after its start.
+     * The probe {@code /readyz}. It passes if this node serves a linearizable read in the metadata
+     * group, has no hanging disk, and has caught up since it started.
      */
     CompletionStage<Result> readiness() {
         // Fail at once, because a read would block on the stalled disk.

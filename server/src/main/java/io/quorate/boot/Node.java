@@ -456,7 +456,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Unlocks the data directory, unless a store is still open for snapshot work. */
+    /** Unlocks the data directory, unless work on a snapshot still keeps a store open. */
     private void unlockDirectory() throws IOException {
         storage.budgets().stores().stopThreads();
         if (!groups.hasOpenStores()) storage.directory().close();

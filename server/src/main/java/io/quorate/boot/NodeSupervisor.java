@@ -36,7 +36,10 @@ public final class NodeSupervisor implements AutoCloseable {
      */
     private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
-    /** How long a stop waits for a snapshot task. Until then the data directory stays locked. */
+    /**
+     * How long a stopping node waits for a running snapshot task to end. The data directory stays
+     * locked during the wait.
+     */
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
     /**

@@ -62,8 +62,8 @@ record NodeThreads(
     }
 
     /**
-     * Creates an event loop with one thread, on epoll where that is available. Like other threads,
-     * it is a daemon if the thread that creates it is one.
+     * Creates an event loop with one thread, on epoll if available. The loop's thread is a daemon
+     * if the calling thread is a daemon.
      */
     static EventLoopGroup newLoop(String name) {
         var threads = new DefaultThreadFactory(name, Thread.currentThread().isDaemon());

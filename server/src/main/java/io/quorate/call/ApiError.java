@@ -141,7 +141,7 @@ public enum ApiError {
         return GrpcErrors.status(code, message, detail());
     }
 
-    /** Builds this error's gRPC exception. {@code change} edits the error detail that it holds. */
+    /** Builds the gRPC exception for this error. {@code change} edits the exception's detail. */
     public StatusRuntimeException exception(
             String message, UnaryOperator<ErrorDetail.Builder> change) {
         return GrpcErrors.status(code, message, change.apply(detail()));

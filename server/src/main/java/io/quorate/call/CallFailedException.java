@@ -31,7 +31,7 @@ public final class CallFailedException extends RuntimeException {
         };
     }
 
-    /** Whether a credential or a right was missing. Then nothing was done. */
+    /** Whether the call failed authentication or authorization. Such a call has had no effect. */
     public boolean isOfAccess() {
         return kind() == Kind.UNAUTHENTICATED || kind() == Kind.DENIED;
     }

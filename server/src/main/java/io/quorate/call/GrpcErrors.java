@@ -166,7 +166,7 @@ public final class GrpcErrors {
         return failure -> Responses.fail(call, of(failure));
     }
 
-    /** The error for a locked key. It uses OVERLOADED, as every client release retries that. */
+    /** The error for a locked key. Its reason is OVERLOADED, which all client releases retry. */
     static StatusRuntimeException keyLocked() {
         return ApiError.OVERLOADED.exception(
                 "a transaction across groups has locked a key:"

@@ -115,8 +115,8 @@ public final class KeyspaceErrors {
     }
 
     /**
-     * The error for a call that reaches a node which was removed from the cluster. It makes clients
-     * try another member, as they do for a consensus keyspace.
+     * The error for a call that reaches a node which was removed from the cluster. It is a "no
+     * leader" error, so clients try another member, as they do for a consensus keyspace.
      */
     public static StatusRuntimeException nodeRemoved() {
         return ApiError.NO_LEADER.notDone("this node was removed from the cluster");

@@ -44,8 +44,8 @@ public final class SessionTokenState {
     private static final int UNKNOWN_FIELDS_MAX = 1_024;
 
     /**
-     * The session's floors (the minimum state that it must see in each group and ring), kept
-     * serialized because parsed they can take a hundred times the memory.
+     * The minimum state that the session must see in each group and ring (its floors). Kept
+     * serialized, because the parsed form can take a hundred times the memory.
      */
     private final ByteString content;
 
@@ -153,8 +153,8 @@ public final class SessionTokenState {
 
     /**
      * If the session token is full, drops its entries for deleted groups. The entry with the
-     * highest group number always stays. That entry lets a member that has not heard of the group
-     * detect that its own keyspace list is stale.
+     * highest group number always stays. A member that does not know that group number can then
+     * tell that its own list of keyspaces is stale.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -248,8 +248,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the session guarantees require an order that nothing can enforce. That
-     * happens if this write must follow the session's reads or writes in another quorum keyspace.
+     * Throws a gRPC error if the session guarantees require this write to follow the session's
+     * reads or writes in another quorum keyspace. Nothing can enforce that order.
      */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();
@@ -260,9 +260,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if a write to a quorum keyspace cannot keep the session guarantees.
-     * Nothing can order such a write after the session's earlier reads or writes in a consensus
-     * group.
+     * Checks a write to a quorum keyspace. Throws a gRPC error if the session guarantees require
+     * that write to follow the session's earlier reads or writes in a consensus group. Nothing can
+     * enforce such an order.
      */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
         SessionFloors floors = floors();
@@ -325,8 +325,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Copies the session token's per-group revisions, and sets this group's to {@code read} and
-     * {@code write}. Returns them unchanged if {@code now} is from an earlier epoch than the token.
+     * Copies the session token's per-group revisions, and sets this group's revisions to {@code
+     * read} and {@code write}. Changes nothing if {@code now} has an earlier epoch than the token.
      */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();

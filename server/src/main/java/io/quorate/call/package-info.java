@@ -1,6 +1,6 @@
 /**
- * What all calls of clients have in common: headers, session tokens, failures as statuses, and
- * tracing. It must not know any service.
+ * The code that all client calls share: headers, session tokens, gRPC statuses for failures, and
+ * tracing. This package must not depend on any service.
  *
  * <p>Start reading at {@link io.quorate.call.GrpcErrors}.
  */

@@ -18,7 +18,7 @@ public final class InvariantViolation extends Error {
         super(facts, cause);
     }
 
-    /** Throws unless a condition holds. The message is formatted only in that case. */
+    /** Throws if the condition is false. The message is formatted only when throwing. */
     public static void require(boolean holds, String format, Object... facts) {
         if (!holds) throw new InvariantViolation(String.format(Locale.ROOT, format, facts));
     }

@@ -34,8 +34,8 @@ final class AddressChanges {
     private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A member's change of address. {@code from} was its address in the log when it restarted. If
-     * the log has a different address by now, the move is outdated.
+     * A member's change of address. {@code from} is the address that the log had for the member
+     * when the member restarted. If the log now has a different address, this move is outdated.
      */
     private record Move(String from, String to) {}
 

@@ -152,8 +152,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Keeps links to all members of a group, even those already removed from the cluster (group 1).
-     * Such a node still votes in this group until this group removes it too.
+     * Keeps links to all members of the given group. That includes a node already removed from the
+     * cluster's member list, because the node still votes in the group until the group removes it.
      */
     private void connect(GroupId group, Members now) {
         otherGroups.put(group, now);
@@ -205,8 +205,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Called when this node first appears in the membership in the log. If the membership lists it
-     * at another address than its current one, records an address change.
+     * Called when this node first appears in the logged membership. Records an address change if
+     * the operator has declared that this node moved, and the membership lists a different address.
      */
     private void onSelfInLog(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;

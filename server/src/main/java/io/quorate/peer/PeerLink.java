@@ -53,7 +53,10 @@ final class PeerLink {
     /** How often to measure the round trip to the peer, and to read its clock. */
     private static final long PING_NANOS = 1_000_000_000;
 
-    /** How many bytes may queue for a slow peer: several times a leader's entries in flight. */
+    /**
+     * How many bytes may queue for a slow peer. This is several times the size of the entries that
+     * a leader may have in flight.
+     */
     static final long WAITING_BYTES_MAX = 16L << 20;
 
     /**
@@ -172,9 +175,9 @@ final class PeerLink {
     }
 
     /**
-     * Switches to the peer's new address. The peer announces that address in every handshake, but
-     * only the first announcement closes the connection to the old address. Otherwise two peers
-     * whose new addresses are unreachable would close each other's working connections forever.
+     * Switches to the peer's new address. The peer announces that address in every handshake. Only
+     * the first announcement closes the connection to the old address. If every announcement did,
+     * two peers with unreachable new addresses would keep closing each other's working connections.
      */
     void moveTo(Address address) {
         addresses.movedTo(address);
@@ -200,7 +203,7 @@ final class PeerLink {
                 .map(InetSocketAddress.class::cast);
     }
 
-    /** Sends a message of the failure detector, ahead of the frames that wait. */
+    /** Sends a failure detector message, ahead of all queued frames. */
     void sendProbe(ByteString message) {
         if (!isUp() || waitingBytes > WAITING_BYTES_MAX) return;
         waiting.addFirst(

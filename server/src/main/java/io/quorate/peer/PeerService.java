@@ -26,9 +26,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Receives what peers send to this node. A stream begins with a hello. The node refuses a hello
- * from another cluster, from a node other than the certificate names, or from a member that was
- * removed or has lost its disk. A malformed message ends its stream.
+ * Receives what peers send to this node. Each stream begins with a hello. The node refuses the
+ * hello if the sender is in another cluster, is not the node that its certificate names, was
+ * removed, or has lost its disk. A malformed message ends its stream.
  */
 public final class PeerService extends PeerGrpc.PeerImplBase {
 

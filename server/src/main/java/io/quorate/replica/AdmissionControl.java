@@ -88,7 +88,7 @@ final class AdmissionControl {
         return whyNotLead();
     }
 
-    /** The failure for requests if this node leads and its state is corrupt; otherwise empty. */
+    /** The failure to return if this node is the leader and its state is corrupt; else empty. */
     private Optional<Failure> whyNotLead() {
         boolean mayLead = corruptionChecker.isHealthy() || !engineView.leads();
         return mayLead ? Optional.empty() : Optional.of(new Failure.StateCorrupt());
@@ -130,7 +130,7 @@ final class AdmissionControl {
         }
     }
 
-    /** Whether the change switches the primary site before all members support site switchovers. */
+    /** Whether the change is a site switchover, which the cluster version does not support yet. */
     private boolean takesVotesTooEarly(TargetMembership target) {
         return target.switchovers() > engineView.members().switchovers()
                 && state.isOfFirstGroup()

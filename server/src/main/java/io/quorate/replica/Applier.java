@@ -21,10 +21,10 @@ import java.util.function.BooleanSupplier;
  */
 final class Applier {
 
-    /** The most batches applied per event loop turn. A full one may take tens of milliseconds. */
+    /** The most batches applied per event loop iteration. A full batch may take tens of ms. */
     private static final int BATCHES_PER_TURN_MAX = 8;
 
-    /** The most apply work per event loop turn: one full batch, about 30,000 small rows. */
+    /** The most apply work per event loop iteration: one full batch, about 30,000 small rows. */
     private static final long WORK_PER_TURN_MAX = Limits.APPLY_WORK_BYTES_MAX;
 
     /** The delay before a batch is retried on a stalled store. */

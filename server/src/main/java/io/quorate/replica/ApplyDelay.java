@@ -22,9 +22,9 @@ final class ApplyDelay {
     static final int BYTES_MAX = 32 << 10;
 
     /**
-     * Applying is delayed only until the waiting entries reach a byte limit. Each entry counts as
-     * at least this many bytes, so that their number stays far below the apply-lag alert's
-     * threshold.
+     * The least bytes that an entry counts toward the limit on entries waiting to be applied.
+     * Reaching that limit ends the delay. This minimum keeps the number of waiting entries far
+     * below the threshold of the apply-lag alert.
      */
     private static final int ENTRY_BYTES_MIN = 256;
 
@@ -47,9 +47,9 @@ final class ApplyDelay {
     }
 
     /**
-     * Counts newly committed entries toward the limit on bytes that may wait to be applied. Some
-     * entries end the wait at once, because other members need their results: digest comparisons,
-     * cross-group transactions and entries that are not commands.
+     * Counts newly committed entries toward the limit on bytes whose applying may be delayed.
+     * Digest comparisons, cross-group transactions and entries that are not commands end the delay
+     * at once, because other members need their results.
      */
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {

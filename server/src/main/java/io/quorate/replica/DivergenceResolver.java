@@ -22,11 +22,11 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Lets the operator resolve a divergence: the replicas' states differ, and no majority agrees. A
- * copy of one state could give that state a majority by accident, so no member sends a snapshot
- * until the operator chooses a state, by making its member the leader. That choice is recorded in
- * the log and survives elections and restarts: any other leader transfers leadership back to the
- * chosen member.
+ * Lets the operator resolve a divergence: the replicas' states differ, and no majority agrees.
+ * Copying one member's state could give that state a majority by accident. So no member sends a
+ * snapshot until the operator has chosen whose state to keep, by making that member the leader. The
+ * choice is recorded in the log and survives elections and restarts: any other leader transfers
+ * leadership back to the chosen member.
  */
 final class DivergenceResolver implements Timed {
 
@@ -51,10 +51,10 @@ final class DivergenceResolver implements Timed {
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index at the time when the operator chose this leader's state to resolve a
-     * divergence. Until the commit index advances, this node may send snapshots without waiting for
-     * that choice to commit. Waiting could deadlock: a member may need the snapshot before it can
-     * acknowledge the choice.
+     * The commit index when the operator chose to keep this leader's state after a divergence. That
+     * choice is a log entry. While the commit index stays the same, this leader may send snapshots
+     * although the entry is not committed. Waiting for the commit could deadlock: a member may need
+     * the snapshot before it can acknowledge the entry.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 

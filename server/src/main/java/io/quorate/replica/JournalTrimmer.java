@@ -149,15 +149,15 @@ final class JournalTrimmer {
     private static final class Tail {
 
         /**
-         * The journal keeps a tail of the log for lagging members, and trims it only at marks. This
-         * is the number of marks in that tail. More marks make trimming more precise.
+         * The number of marks in the log tail that the journal keeps for lagging members. A mark is
+         * a log index at which the tail may be trimmed. More marks make trimming more precise.
          */
         private static final int MARKS_PER_TAIL = 16;
 
         /**
-         * The journal keeps this many times more log for a member that is receiving a snapshot than
-         * for one that merely lags, because that member also needs the entries after the snapshot.
-         * It keeps at least as many bytes as the snapshot has.
+         * How much log to keep for a member that is receiving a snapshot, as a multiple of the
+         * limit for a merely lagging member. The receiver also needs the entries after the
+         * snapshot. If the snapshot's size is larger than the result, that size is the limit.
          */
         private static final int TAILS_RETAINED = 8;
 

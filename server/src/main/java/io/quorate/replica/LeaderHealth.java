@@ -27,7 +27,7 @@ final class LeaderHealth {
     /** How long a leader may wait for its next entry to be committed. */
     static final long COMMIT_TIMEOUT_NANOS = 5_000_000_000L;
 
-    /** How long a leader waits after it has tried to give up its leadership. */
+    /** How long an unhealthy leader waits before it tries again to give up its leadership. */
     static final long RETRY_NANOS = 5_000_000_000L;
 
     /** How long an unhealthy leader waits for its leadership transfer before it resigns. */
@@ -83,7 +83,7 @@ final class LeaderHealth {
         isStopping = true;
     }
 
-    /** Why this node should not be given the leadership; empty if it may. */
+    /** Why this node should not become the leader; empty if it is fit to lead. */
     Optional<ReplicaHealth> problem(long nowNanos) {
         if (isStopping) return Optional.of(ReplicaHealth.STOPPING);
         if (!isStateIntact.getAsBoolean()) return Optional.of(ReplicaHealth.CORRUPT);

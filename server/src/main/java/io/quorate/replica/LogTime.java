@@ -26,9 +26,9 @@ final class LogTime {
 
     /**
      * Advances the replicated clock. Called on a leader that has applied an entry of its own term
-     * or round. A Paxos leader can lose and regain the lead within one round. Some timestamps that
-     * it proposed may then still be unapplied. So the leader resumes from its own last clock
-     * reading, and the clock never goes back.
+     * or round. A Paxos leader can lose and regain the lead within one round, while some of its
+     * proposed timestamps are still unapplied. So such a leader resumes from its own last clock
+     * reading if that is later than the applied value. The clock thus never goes back.
      *
      * @param appliedNanos the clock's value in the applied state
      */

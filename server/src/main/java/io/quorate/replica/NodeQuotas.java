@@ -21,8 +21,8 @@ public record NodeQuotas(
 
     /**
      * The most concurrent snapshot transfers to one member. If all groups sent at once, each
-     * transfer would take so long that the log entries needed after the snapshot would be compacted
-     * meanwhile. With two, one sends while the other creates or verifies its files.
+     * transfer would be so slow that the log entries after its snapshot would be compacted before
+     * it ends. A limit of two lets one transfer send while the other creates or verifies its files.
      */
     private static final int TRANSFERS_MAX = 2;
 

@@ -57,7 +57,7 @@ final class PendingChanges {
         return callback == null ? transfers.remove(request) : callback;
     }
 
-    /** Fails the callers of pending membership changes, which may already be in the log. */
+    /** Fails the callers of pending membership changes. The changes may already be in the log. */
     void abandonMemberships(Failure failure) {
         fail(memberships, failure);
     }

@@ -37,10 +37,11 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * The most time-dependent writes, such as TTL puts, per timestamp entry in a batch. Each TTL
-     * put in a transaction counts as one write. Keys expire only when a timestamp entry is applied.
-     * One entry can expire twice this many keys, as a key and its lease each count toward {@code
-     * EXPIRED_KEYS_MAX}. So keys can expire faster than they are added, in a batch of any size.
+     * A batch gets one timestamp entry for every this many time-dependent writes, such as TTL puts.
+     * Each TTL put in a transaction counts as one write. Keys expire only when a timestamp entry is
+     * applied. Such an entry can expire {@code EXPIRED_KEYS_MAX / 2} keys, since a key and its
+     * lease each count toward that limit. That is twice this constant, so keys can expire faster
+     * than they are added, in a batch of any size.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
@@ -116,7 +117,7 @@ final class ProposalQueue implements Timed {
         enqueue(internal(command, onDone));
     }
 
-    /** Wraps one of the replica's own commands as a write that counts as no client request. */
+    /** Wraps one of the replica's own commands as a write, not counted as a client request. */
     private ReplicaInput.Write internal(Bytes command, Runnable onDone) {
         internal++;
         Runnable ended =
@@ -181,8 +182,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Fails the writes, and returns any that it did not fail. On overload, writes that end a
-     * transaction are not failed, so that other groups can release their locks.
+     * Fails the writes, with one exception: on overload, a write that ends a transaction is spared,
+     * so that other groups can release their locks. Returns the spared writes.
      */
     private List<ReplicaInput.Write> refuse(List<ReplicaInput.Write> writes, Failure why) {
         List<ReplicaInput.Write> left = new ArrayList<>();
@@ -240,7 +241,7 @@ final class ProposalQueue implements Timed {
         return logTime.at(nowNanos).isEmpty() ? notReady() : whyNoLease(write.command());
     }
 
-    /** A NotLeader failure: retry later if this node leads, or else at the leader. */
+    /** A NotLeader failure that names the leader. If this node leads, it just means retry later. */
     private Optional<Failure> notReady() {
         return Optional.of(
                 new Failure.NotLeader(engineView.leads() ? Optional.empty() : engineView.leader()));

@@ -452,9 +452,9 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Whether the promotion of a standby site forbids this node to campaign. It does while the node
-     * is isolated from its group for the promotion. It also does until the node's log has the new
-     * membership, because the old one lists voters that no longer count.
+     * Whether this node must not campaign because a standby site is being promoted. True while the
+     * promotion isolates the node from its group. Also true until the node's log has the new
+     * membership, because the old membership lists voters that no longer count.
      */
     private boolean mustNotLead() {
         return site.isIsolated() || engineView.members().epoch() < site.epoch();
@@ -700,7 +700,7 @@ public final class Replica implements GroupReplica {
             return snapshots.isReceiving();
         }
 
-        /** Stops serving, as the state seems corrupt, until it is replaced or found intact. */
+        /** Stops serving until the state, which seems corrupt, is replaced or found intact. */
         @Override
         public void quarantined() {
 

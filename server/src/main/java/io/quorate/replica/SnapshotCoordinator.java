@@ -66,7 +66,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /** Members whose snapshot is held back because too many transfers run or replicas diverged. */
+    /** Members that wait for a snapshot, as too many transfers are running or replicas diverged. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
     /** The members denied a snapshot because replicas diverged. Used to log each denial once. */

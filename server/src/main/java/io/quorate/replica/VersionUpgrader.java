@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /**
  * Rolling upgrades: the leader raises the {@link ClusterVersion} as soon as every member, including
  * learners, is connected and supports a higher one. An absent member blocks the upgrade, because it
- * may return with an older release. Only group 1 decides, because only group 1's version keeps
+ * may return with an older release. Only the metadata group decides, because only its version keeps
  * nodes with older releases out of the cluster. The other groups adopt that version.
  */
 final class VersionUpgrader {

@@ -26,10 +26,9 @@ public final class FairReadScheduler {
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * Limits how long one event loop pass reads from clients, while other clients wait to be read.
-     * The limit is the previous pass's duration divided by this number, so it grows when the loop
-     * is slow. With a fixed limit, a slow loop would read each client so rarely that the client
-     * would look dead.
+     * While clients wait to be read, an event loop pass may read for the previous pass's duration
+     * divided by this number. So the time for reads grows when the loop is slow. With a fixed time,
+     * a slow loop would read each client so rarely that the client would look dead.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
@@ -81,7 +80,10 @@ public final class FairReadScheduler {
     /** Controls when one connection is read. */
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
-        /** Allocates buffers. A read fills one, or several if the connection had to wait. */
+        /**
+         * Allocates read buffers. A read fills one buffer, or several if the connection had to wait
+         * to be read.
+         */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 
         private ChannelConfig connection;

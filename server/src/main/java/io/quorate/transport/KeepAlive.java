@@ -20,9 +20,9 @@ public record KeepAlive(Duration idleTime, Duration timeout, Duration pingInterv
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
-     * The settings for the client port. gRPC sends the pings, but its timeout is so long that
-     * {@link IdleClientCloser} closes dead connections instead. With a short timeout, gRPC would
-     * close a healthy connection when an overloaded member is slow to read a ping's response.
+     * The settings for the client port. gRPC sends the pings, but {@link IdleClientCloser} closes
+     * dead connections. gRPC's own ping timeout is set very long. A short one would close a healthy
+     * connection whenever an overloaded member is slow to read a ping's response.
      */
     public static final KeepAlive FOR_CLIENTS =
             new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);

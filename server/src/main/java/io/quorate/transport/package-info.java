@@ -1,6 +1,6 @@
 /**
- * Sockets, connections and the bytes on them, for clients and peers alike. It must not know what a
- * message means.
+ * Handles sockets, connections and raw bytes, for both clients and peers. This package must not
+ * interpret messages.
  *
  * <p>Start reading at {@link io.quorate.transport.ConnectionTracker}.
  */

@@ -3,8 +3,8 @@ package io.quorate.verify;
 import java.util.List;
 
 /**
- * A behavior that a correct store never shows: the name of its kind, human-readable lines on why it
- * is an anomaly, and the operations that together show it.
+ * A behavior that a correct store never shows. It has the name of the kind of anomaly, a
+ * human-readable explanation, and the operations that together show the behavior.
  */
 public record Anomaly(String name, String explanation, List<Operation> operations) {
 

@@ -78,7 +78,7 @@ public final class HistoryText {
     }
 
     /**
-     * Reads a history. If the file's last line may be truncated, wrap it in {@link WholeLines}.
+     * Reads a history. If the last line may be truncated, wrap the source in {@link WholeLines}.
      *
      * @throws IllegalArgumentException if the text is not a history; the message names the line
      * @throws UncheckedIOException if the source fails
@@ -102,7 +102,7 @@ public final class HistoryText {
         }
     }
 
-    /** Collects the operations read so far. An outcome is unknown until its end is read. */
+    /** Collects the parsed operations. Until an operation's end line, its outcome is unknown. */
     private static final class Parser {
 
         private final List<Operation> operations = new ArrayList<>();

@@ -325,8 +325,8 @@ record CallFactory(
 
     /**
      * Creates a call to the keyspace's group. Normally the event loop first looks up the group
-     * ({@link #lookedUp}). The lookup is skipped if the options name group 1, unless the client
-     * uses exactly-once writes and has yet to register in group 1.
+     * ({@link #lookedUp}). The lookup is skipped if the options name the metadata group. But an
+     * exactly-once client skips it only after registering with that group.
      */
     LoopTask routed(
             RoutingMode mode,
@@ -348,8 +348,8 @@ record CallFactory(
     }
 
     /**
-     * Creates a call that finds its keyspace's group on the event loop before it is sent. The call
-     * is rerouted if that group turns out to be wrong.
+     * Creates a call that first looks up its keyspace's group, on the event loop, and is then sent
+     * to that group. The call is rerouted if the group turns out to be the wrong one.
      */
     <C extends LoopTask> RoutedCall<C> lookedUp(
             RoutingMode mode,

@@ -109,8 +109,9 @@ final class CallFutures {
     }
 
     /**
-     * The future of a call, which can also cancel the call. It drops its reference to a finished
-     * call, because the call holds the request and a user may keep very many futures.
+     * A call's future, through which the call can be cancelled. When the call finishes, the future
+     * drops its reference to it. Otherwise a user who keeps many futures would keep all their
+     * requests in memory.
      */
     static final class CallFuture<T> extends CompletableFuture<T> implements Completion<T> {
 

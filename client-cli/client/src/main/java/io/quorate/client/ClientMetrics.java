@@ -26,7 +26,7 @@ public abstract sealed class ClientMetrics permits MicrometerMetrics, ClientMetr
     /** Counts a connection that replaces an earlier one. */
     void reconnected() {}
 
-    /** Counts a lost lease that the client kept alive. Any lock or leadership on it is lost too. */
+    /** Counts a lease lost despite keep-alives. Any lock or leadership tied to it is lost too. */
     void leaseLost() {}
 
     void cacheRead(boolean isHit) {}

@@ -53,8 +53,9 @@ public final class ClusterChanges {
     }
 
     /**
-     * A variant that changes the membership even if a keyspace with its own group or ring would
-     * lose its quorum. Otherwise the leader refuses such a change with {@code WOULD_LOSE_QUORUM}.
+     * A copy whose membership changes go ahead even if a quorum keyspace, or a keyspace in its own
+     * consensus group, would lose its quorum. By default the leader refuses such a change with
+     * {@code WOULD_LOSE_QUORUM}.
      */
     public ClusterChanges forced() {
         return new ClusterChanges(client, Mode.FORCED);

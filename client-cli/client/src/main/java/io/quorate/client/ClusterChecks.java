@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Dry-runs the methods of {@link ClusterChanges}, and reports their effect on each keyspace. The
- * member that answers asks the others, so the client needs to reach only one. A future fails only
- * with a {@link KvException}: an invalid change fails as the real one would, and a member whose
- * release lacks checks answers {@code UNSUPPORTED}.
+ * client needs to reach only one member, which asks the others. A future fails only with a {@link
+ * KvException}. An invalid change gets the same error as in a real run. A member that is too old to
+ * support dry runs answers {@code UNSUPPORTED}.
  */
 public final class ClusterChecks {
 

@@ -140,7 +140,7 @@ public final class CoalescingWatch implements AutoCloseable {
                         header.node(), header.revision(), page.kvs(), isFirst, page.last()));
     }
 
-    /** Switches to the next source, and closes it if the watch was closed meanwhile. */
+    /** Switches to the next source of updates. If this watch is closed, closes that source too. */
     private void goOnWith(Source next) {
         source.close();
         source = next;

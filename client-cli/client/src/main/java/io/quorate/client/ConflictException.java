@@ -4,8 +4,8 @@ import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.Failures;
 
 /**
- * A get found several values of a key in a quorum keyspace. Merge them, and put the result with
- * their context. {@link Kv#siblings} reads them without an exception.
+ * A get found several concurrent values of a key in a quorum keyspace. Merge the values, and put
+ * the result with their causal context. {@link Kv#siblings} reads such values without throwing.
  */
 public final class ConflictException extends NotDoneException {
 

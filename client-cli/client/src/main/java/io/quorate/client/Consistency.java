@@ -102,8 +102,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * The level {@link #bounded}: a read is at most this stale. In a response header, {@code
-     * staleness} is the bound that the read actually met, which may be zero.
+     * The level {@link #bounded}: a read is stale by at most {@code staleness}. In a response
+     * header, {@code staleness} is the bound that the read actually met, which may be zero.
      */
     record Bounded(Duration staleness) implements Consistency {
 

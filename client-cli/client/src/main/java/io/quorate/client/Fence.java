@@ -41,9 +41,9 @@ public record Fence(String keyspace, Bytes key, long createRevision) {
     }
 
     /**
-     * Reads the text form.
+     * Parses a fence from its text form.
      *
-     * @throws IllegalArgumentException if it is not a fence, or was cut or changed on its way
+     * @throws IllegalArgumentException if the text is not a fence, or was truncated or altered
      */
     public static Fence parse(String text) {
         String trimmed = text.strip();

@@ -6,12 +6,12 @@ import java.util.List;
  * A group as one member sees it.
  *
  * @param number the group's number, which is never reused
- * @param keyspace the name of its keyspace; empty for group 1
+ * @param keyspace the name of the group's keyspace; empty for group 1, the metadata group
  * @param role the member's role in this group
- * @param leader the id of its leader; empty if the member knows none
- * @param revision the newest that the member has applied
- * @param storeBytes the size of its state on the member's disk
- * @param voters the ids of its voters
+ * @param leader the id of the group's leader; empty if the member knows none
+ * @param revision the newest revision that the member has applied
+ * @param storeBytes the size of the group's state on the member's disk
+ * @param voters the ids of the group's voters
  * @param whyBehind a human-readable reason why the group's membership still differs from the
  *     cluster's; empty if they match
  */

@@ -44,7 +44,7 @@ public final class HeldLock implements AutoCloseable {
         return lease.isHeld();
     }
 
-    /** Completes with the reason once the lock may have been lost, unless it was released. */
+    /** Completes with the reason once the lock may be lost. A normal release does not count. */
     public CompletableFuture<KvException> lost() {
         return lease.lost();
     }

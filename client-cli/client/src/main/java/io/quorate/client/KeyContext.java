@@ -3,9 +3,9 @@ package io.quorate.client;
 import java.util.Base64;
 
 /**
- * The causal context of a key in a quorum keyspace: which of its values a response had seen. A
- * write with this context replaces exactly those values. The cluster seals it, and rejects one that
- * was altered or belongs to another key.
+ * The causal context of a key in a quorum keyspace: which of the key's values a response had seen.
+ * A write with this context replaces exactly those values. The cluster signs each context, and
+ * rejects a context that was altered or belongs to another key.
  */
 public record KeyContext(Bytes sealed) {
 

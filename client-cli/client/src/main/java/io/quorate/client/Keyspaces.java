@@ -52,10 +52,10 @@ public final class Keyspaces {
     }
 
     /**
-     * Creates a keyspace with a group of its own: its own log, leader, revisions and leases.
-     * Returns when the group takes writes.
+     * Creates a keyspace in a new consensus group, which has its own log, leader, revisions and
+     * leases. Returns once the group accepts writes.
      *
-     * @throws DoneException if the keyspace exists, but its group had no leader in time
+     * @throws DoneException if the keyspace was created, but its group had no leader in time
      */
     public KeyspaceResult createInNewGroup(String name, KeyspaceLimits limits) {
         return createInNewGroup(name, limits, "");
@@ -104,16 +104,16 @@ public final class Keyspaces {
                         .addAllReplicas(replicas)
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
-        // An older server ignores a request for counters or sets, and creates a plain quorum
-        // keyspace. In that case, delete the keyspace and fail.
+        // An older server ignores the option for a keyspace of counters or sets, and creates a
+        // plain quorum keyspace. In that case, delete the keyspace and fail.
         Optional<Ring> ring = made.keyspace().ring();
         if (ring.isPresent() && ring.get().conflict() != settings.conflict()) {
             delete(name);
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "this cluster's release has no counters or sets");
         }
-        // A leader of an older release ignores the requested replicas. If the keyspace got other
-        // replicas than those, delete it again.
+        // A leader of an older release ignores the requested replicas. If the new keyspace was
+        // placed on other members, delete the keyspace.
         List<String> placed = ring.map(Ring::replicas).orElse(replicas);
         if (!replicas.isEmpty() && !Set.copyOf(placed).equals(Set.copyOf(replicas))) {
             delete(name);

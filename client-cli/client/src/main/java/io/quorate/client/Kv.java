@@ -26,7 +26,8 @@ public sealed interface Kv permits KvClient, Session {
     PutResult put(Bytes key, Bytes value, long lease);
 
     /**
-     * Stores a value under a key, which the cluster removes after a time unless it is put again.
+     * Stores a value under a key. The cluster removes the key after {@code ttl}, unless the key is
+     * put again.
      *
      * @param ttl 1 second to 30 days
      * @throws KvException if the operation failed or its outcome is unknown
@@ -192,7 +193,8 @@ public sealed interface Kv permits KvClient, Session {
     CompletableFuture<TxnResult> txnAsync(Txn txn);
 
     /**
-     * Reads a range as a whole, at one revision; at most {@link Limits#GATHERED_BYTES_MAX}.
+     * Reads a whole range at one revision. The result may have at most {@link
+     * Limits#GATHERED_BYTES_MAX} bytes of keys and values.
      *
      * @throws KvException if the read failed
      */

@@ -153,9 +153,9 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // The response's cluster or epoch may differ from the session token's, as after a restore.
-        // In that case, a session that the caller supplied repeats the read, so that the server
-        // rejects its token. The cache's own session is reset instead.
+        // After a restore, for example, the response's cluster or epoch differs from the session
+        // token's. If the caller supplied the session, repeat the read in that session, so that the
+        // server rejects the token. If the session is the cache's own, reset it.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -186,7 +186,7 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /** Whether a read found nothing because its revision predates the keyspace's re-creation. */
+    /** Whether a read found nothing because the keyspace was re-created after the revision read. */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())

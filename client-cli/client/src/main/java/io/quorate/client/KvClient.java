@@ -284,9 +284,9 @@ public final class KvClient implements Kv, AutoCloseable {
      * The same client, registered with the cluster so that each write takes effect exactly once.
      * The client resends a write until it gets a response or the timeout ends. Overlapping writes
      * may take effect in any order. A registration expires ten minutes after the cluster last heard
-     * from the client, or at a restore or promotion. Writes under way then fail with {@code
-     * CLIENT_UNKNOWN}, and the next one registers again. The client registers with each further
-     * group at its first write there.
+     * from the client, or when a backup is restored or a standby site is promoted. Writes under way
+     * then fail with {@code CLIENT_UNKNOWN}, and the next write registers the client again. The
+     * client registers with any other consensus group when it first writes to that group.
      *
      * @throws KvException if the registration failed
      */
@@ -334,8 +334,8 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * Watches changes. If a compaction removed changes that the watch still needs, it shows the
-     * current state instead. Close the watch after use.
+     * Watches changes. If a compaction removed changes that the watch still needs, the watch
+     * delivers the current state of its keys instead. Close the watch after use.
      */
     public CoalescingWatch watchCoalescing(WatchQuery query) {
         return new CoalescingWatch(this, query);
@@ -500,7 +500,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new ClusterChanges(inGroup(options.groupOrFirst()));
     }
 
-    /** Runs a task on the client's event loop, where completions run too; it must not block. */
+    /** Runs a task on the client's event loop, where completions run. The task must not block. */
     public void execute(Runnable task) {
         core.loop.execute(task);
     }

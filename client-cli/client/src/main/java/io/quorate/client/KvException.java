@@ -93,7 +93,7 @@ public abstract sealed class KvException extends RuntimeException
         return new LeaderHint(leaderNode, leaderAddress);
     }
 
-    /** Attaches the header that a quorum keyspace sent with the failure, before it is thrown. */
+    /** Attaches a quorum keyspace's response header. Call it before throwing this exception. */
     final void setRingHeader(Header header) {
         ofRing = header;
     }

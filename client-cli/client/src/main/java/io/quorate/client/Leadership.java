@@ -32,7 +32,7 @@ public final class Leadership implements AutoCloseable {
         return lock.isHeld();
     }
 
-    /** Completes with the reason once the leadership may have been lost, unless it was resigned. */
+    /** Completes with the reason once the leadership may be lost, unless the leader resigned. */
     public CompletableFuture<KvException> lost() {
         return lock.lost();
     }

@@ -59,8 +59,8 @@ public final class MemberSnapshots {
     }
 
     /**
-     * Like {@link #takePart}, and also returns checksums that reveal if a backup has a cross-group
-     * transaction in only some of its groups.
+     * Like {@link #takePart}, and also returns checksums. They reveal whether a backup caught a
+     * cross-group transaction in some of the transaction's groups but not in others.
      */
     public CompletableFuture<GroupSnapshot> takeWithChecksums() {
         return takePart(this::withChecksums);

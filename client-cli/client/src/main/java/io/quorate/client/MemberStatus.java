@@ -188,7 +188,7 @@ public record MemberStatus(
         LEARNER,
         /** Not a member: not added yet, or removed. */
         OUTSIDER,
-        /** Its write-ahead log is corrupt. It does not vote until the other members repair it. */
+        /** The member's write-ahead log is corrupt. It does not vote until peers repair the log. */
         MENDING,
         /** The member named a role that this client does not know. */
         OTHER

@@ -10,9 +10,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /**
- * A range read page by page: at most one page waits unread, so a range of any size fits. All pages
- * show one revision. The timeout of the call is the time for each page, and does not run while the
- * caller works on one. For one thread; close it if it is not read to its end.
+ * Reads a range page by page. At most one unread page is buffered, so the range may have any size.
+ * All pages show the same revision. The call's timeout applies to each page separately, and does
+ * not count the time that the caller spends on a page. Not thread-safe. Close this iterator if you
+ * stop before the last page.
  */
 public final class RangePages implements Iterator<RangePage>, AutoCloseable {
 

@@ -126,9 +126,9 @@ public final class RequestOptions {
     }
 
     /**
-     * A copy of these options for a read that a backup makes in a quorum keyspace. The read asks
-     * {@code r} replicas, and records in the session's token exactly which writes they have. {@link
-     * MemberSnapshots#holds} can then check whether one replica has all those writes.
+     * A copy of these options for a backup's read of a quorum keyspace. The read asks {@code r}
+     * replicas. It records in the session's token exactly which writes those replicas have. {@link
+     * MemberSnapshots#holds} can then check whether a single replica has all those writes.
      */
     public RequestOptions withBackupQuorum(int r) {
         var unconfirmed = QuorumWire.options(QuorumOptions.DEFAULT.withR(r).withBackgroundRepair());
@@ -140,7 +140,7 @@ public final class RequestOptions {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
-    /** A copy with which a delete that has no causal context first fetches the key's context. */
+    /** A copy in which a delete without a causal context first fetches the key's context. */
     RequestOptions askingForContext() {
         return with(context.getQuorum().toBuilder().setContextFirst(true).build());
     }
@@ -171,7 +171,7 @@ public final class RequestOptions {
                 timeout, consistency, keyspace, fence, OptionalInt.of(number), quorum, member);
     }
 
-    /** A copy in which only the given member may answer calls that take a node's address. */
+    /** A copy in which only this member may answer member-specific calls, such as status calls. */
     RequestOptions withMember(String id) {
         return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, id);
     }

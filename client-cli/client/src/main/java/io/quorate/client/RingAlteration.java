@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 
 /**
  * A change of a quorum keyspace's replica count, R, W or replicas. An empty field leaves its
- * setting unchanged. If R or W is set to "majority", it means a majority of the new count.
+ * setting unchanged. But an R or W that is a majority stays a majority when the count changes.
  *
  * @param replicas the voting members that should hold the copies; if empty, the cluster chooses
  */

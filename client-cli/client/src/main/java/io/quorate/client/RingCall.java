@@ -17,7 +17,10 @@ import io.quorate.v1.PipelineResult;
 
 import java.util.Optional;
 
-/** A put, delete, update or get in a quorum keyspace. Attempts tell the server the time left. */
+/**
+ * A put, delete, update or get in a quorum keyspace. Each attempt tells the server how much time is
+ * left until the call's deadline.
+ */
 final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
 
     private final GroupLeg leg;

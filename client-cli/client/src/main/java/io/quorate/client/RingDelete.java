@@ -63,9 +63,9 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
     }
 
     /**
-     * Corrects the count of deleted keys. The delete may wrongly report 0 if it ran on a replica
-     * that did not have the value yet. The client may have read the key just before, to get its
-     * causal context. If that read found the key, its count is used instead.
+     * Corrects the count of deleted keys. A delete may wrongly report 0 if it ran on a replica that
+     * did not have the value yet. So if the client has just read the key to get its causal context,
+     * and has found the key, the count from that read is used instead.
      */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);

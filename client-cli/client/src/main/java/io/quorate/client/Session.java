@@ -194,8 +194,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges the token in a quorum keyspace's response into the session's token. The client cannot
-     * compute that token, because only the member knows which writes the response depends on.
+     * Merges the token from a quorum keyspace's response into the session's token. The member must
+     * supply the token, because only the member knows which writes the response depends on.
      */
     private void inRing(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
@@ -255,7 +255,7 @@ public final class Session implements Kv {
         }
     }
 
-    /** Records a result in the session first, so the caller's next call already reflects it. */
+    /** Wraps a callback so that the session records each result before the caller sees it. */
     private <T extends CallResult> Completion<T> noting(
             Consumer<T> note, Completion<? super T> then) {
         return new Completion<>() {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Shows a cluster's sites, and makes a standby site's members the voters. Thread-safe. */
+/** Shows a cluster's sites, and switches over or fails over to a standby site. Thread-safe. */
 public final class Standby {
 
     /** A member's state, as seen by the member that answered. */
@@ -159,10 +159,11 @@ public final class Standby {
     }
 
     /**
-     * Makes a site continue alone, because the primary site is gone. Its members restart after this
-     * returns. The client's timeout must be longer than the standby timeout.
+     * Promotes a standby site to continue alone, because the primary site is gone. The promoted
+     * site's members restart after this call returns. The client's timeout must be longer than the
+     * standby timeout.
      *
-     * @param coordinator a member of that site
+     * @param coordinator a member of the site to promote
      * @throws KvException with {@code UNFIT_CHANGE} if this call has changed nothing. After any
      *     other error, repeat the call
      */

@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * The handle through which the function of {@link Kv#transact} reads and writes. Reads go to the
  * cluster, and writes are buffered. When the function returns, one request checks that all keys
- * that it has read are unchanged, and applies the writes. For one thread.
+ * that the function has read are unchanged, and applies the writes. Not thread-safe.
  */
 public final class Transaction {
 
@@ -60,7 +60,7 @@ public final class Transaction {
                 keyspace, name -> new Accesses(new LinkedHashMap<>(), new LinkedHashMap<>()));
     }
 
-    /** A key's value: this transaction's own write, or else the result of its first read. */
+    /** A key's value as this transaction last wrote it, or else as it first read it. */
     public Optional<Bytes> get(Bytes key) {
         if (own().writes().containsKey(key)) return own().writes().get(key);
         return own().reads()
@@ -99,8 +99,8 @@ public final class Transaction {
     }
 
     /**
-     * Called after the transaction's function has thrown. Returns whether its reads were
-     * consistent. If they were not, they may have caused the exception, so the function is rerun.
+     * Called after the transaction's function has thrown. Returns whether the function's reads were
+     * consistent. Inconsistent reads may have caused the exception, so the function is then rerun.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());

@@ -78,10 +78,11 @@ public final class Transactions {
     }
 
     /**
-     * Makes a group's leader reject new transactions that it would coordinate; their clients retry.
-     * The pause ends if the leader changes.
+     * Makes a group's leader reject the new transactions that it would coordinate. Clients retry
+     * the rejected transactions. The pause ends if the leader changes.
      *
-     * @param duration from now, replacing any earlier pause: at most 30 seconds. Zero ends a pause
+     * @param duration how long to pause from now, at most 30 seconds. It replaces any earlier
+     *     pause, so zero ends a pause
      */
     public CompletableFuture<Paused> pauseAsync(int group, Duration duration) {
         var request =

@@ -41,6 +41,6 @@ public record TxnResult(Header header, Branch branch) implements CallResult {
      */
     public record Deleted(long count, List<KeyValue> previous) implements Each {}
 
-    /** Keys were read, ascending. {@code more} tells whether the limit left keys out. */
+    /** The keys read, in ascending order. {@code more} says whether the limit cut off any keys. */
     public record Read(List<KeyValue> kvs, boolean more) implements Each {}
 }

@@ -75,8 +75,8 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * If the call has failed, gives its exception the stack trace of the calling code. This happens
-     * before user code can see the exception.
+     * If the call has failed, replaces the exception's stack trace with that of the code that made
+     * the call. Runs before user code can see the exception.
      */
     private void trace() {
         Optional<Throwable> stack = caller;
@@ -122,8 +122,8 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * The future on which {@code get} and {@code join} block. It succeeds as soon as this future or
-     * the one that it wraps is done.
+     * The future on which {@code get} and {@code join} block. It completes normally as soon as
+     * either this future or the wrapped {@code source} is done, even if that one failed.
      */
     private synchronized CompletableFuture<Object> either() {
         if (core.loop.isOnLoop()) {

@@ -41,7 +41,7 @@ public final class Watch implements AutoCloseable {
         hasBegun.countDown();
     }
 
-    /** Waits until the watch is established, so that it misses no later change, or has ended. */
+    /** Waits until the watch is established or has ended. Once established, it misses no change. */
     void awaitBegin() {
         CallFutures.uninterruptibly(
                 () -> {
@@ -63,9 +63,9 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * The next update, if it comes within a time.
+     * Waits for the next update. Returns empty if none comes within the timeout.
      *
-     * @throws KvException as {@link #next}
+     * @throws KvException in the same cases as {@link #next}
      */
     public Optional<WatchUpdate> poll(Duration timeout) {
         if (end.isPresent()) throw end.get().thrownHere();

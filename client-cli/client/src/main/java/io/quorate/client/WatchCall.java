@@ -31,9 +31,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Drives one {@link WatchMachine} over gRPC. It asks for a response when the caller has taken the
- * last one, so a caller that takes nothing delays only its own stream. Runs on the client's event
- * loop.
+ * Drives one {@link WatchMachine} over gRPC. The next response is requested only after the caller
+ * has consumed the previous one. So a stalled caller delays only its own stream. Runs on the
+ * client's event loop.
  */
 final class WatchCall implements LoopTask, TimerWheel.Task {
 

@@ -152,8 +152,8 @@ final class Backup {
     }
 
     /**
-     * Takes a snapshot of each consensus group. If they contain cross-group transactions, pauses
-     * new ones and retakes all snapshots, so that no transaction is only partly in the backup.
+     * Takes a snapshot of each consensus group. If any snapshot has cross-group transactions,
+     * pauses new transactions and retakes all snapshots, so that none is only partly backed up.
      */
     private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
         takeFirst(1, snapshots);
@@ -177,7 +177,10 @@ final class Backup {
         if (torn == OnFlaw.REFUSE) throw new NotWhole();
     }
 
-    /** Retakes all snapshots with transactions paused. Returns whether no transaction was open. */
+    /**
+     * Pauses cross-group transactions and takes all snapshots again. Returns whether every group
+     * confirmed the pause and had no open transaction left.
+     */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
         snapshots.clear();

@@ -20,20 +20,20 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Chooses the member from which to back up a consensus group, and takes its snapshot.
+ * Chooses the member from which to back up a consensus group, and takes a snapshot at that member.
  *
- * @param asked the status of the first endpoint that answers
+ * @param asked the status of the first endpoint that answered
  */
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
      * Takes a snapshot at a member that has applied the revision {@code acknowledged}, preferably
-     * the leader. If no member has, uses the first endpoint that answered, or else any member that
-     * has applied entries.
+     * the leader. If there is no such member, uses a member that has applied at least one entry,
+     * preferably the first endpoint that answered.
      *
      * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
      *     confirmed one
-     * @param atOnce how many snapshots are taken at once; the timeout is multiplied by it
+     * @param atOnce how many snapshots are taken at once; the timeout is multiplied by this number
      * @throws IOException if no member that answers has applied any entry
      */
     HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
@@ -65,7 +65,10 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
                         .formatted(acknowledged.getAsLong(), keyspace));
     }
 
-    /** Finds a member that meets a condition. Tries the leader first, then the asked member. */
+    /**
+     * Finds a member that meets a condition. Tries the leader first, then the member that first
+     * answered the backup's status request, then the others.
+     */
     private Optional<MemberStatus> find(Predicate<MemberStatus> condition) {
         List<Peer> members = new ArrayList<>(asked.members());
         members.sort(

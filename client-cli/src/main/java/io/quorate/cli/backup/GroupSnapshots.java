@@ -15,7 +15,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A backup's snapshots of consensus groups, held by members until written. Thread-safe. */
+/**
+ * A backup's snapshots of consensus groups. The members keep each snapshot until the backup has
+ * saved it. Thread-safe.
+ */
 final class GroupSnapshots implements AutoCloseable {
 
     /**
@@ -85,8 +88,8 @@ final class GroupSnapshots implements AutoCloseable {
 
     /**
      * The pairs of groups whose snapshots disagree on their shared cross-group transactions.
-     * Deleted groups are ignored. A group created after group 1's snapshot is not in the backup,
-     * and counts as having no transactions.
+     * Deleted groups are ignored. A group that was created after the metadata group's snapshot was
+     * taken is not in the backup, and counts as having no transactions.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

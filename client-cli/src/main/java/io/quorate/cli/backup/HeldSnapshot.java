@@ -32,7 +32,7 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
         return taken.part();
     }
 
-    /** Keeps the snapshot alive by reading a byte. A member releases it after an idle minute. */
+    /** Reads one byte to keep the snapshot alive. Members release snapshots idle for a minute. */
     CompletableFuture<Bytes> touch() {
         try {
             List<SavedFile> files = SavedSnapshot.of(manifest()).files();

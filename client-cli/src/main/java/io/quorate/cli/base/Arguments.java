@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * The arguments of the process, byte for byte, whatever the locale. The JVM decodes them by the
- * locale and loses what does not fit, but Linux shows the bytes. A byte that is not part of valid
- * UTF-8 becomes a lone surrogate in the string: U+DC00 plus the byte.
+ * The arguments of the process, byte for byte, whatever the locale. The JVM loses bytes that the
+ * locale cannot decode, so this class reads the original bytes from Linux's {@code /proc}. A byte
+ * that is not part of valid UTF-8 becomes a lone surrogate in the string: U+DC00 plus the byte.
  */
 public final class Arguments {
 
@@ -26,7 +26,7 @@ public final class Arguments {
 
     /**
      * The arguments of {@code main} with their original bytes, which the JVM's decoding may have
-     * lost. Returns them unchanged if the operating system does not expose those bytes.
+     * lost. Returns {@code args} unchanged if the operating system does not expose those bytes.
      */
     public static String[] exact(String[] args) {
         boolean ascii = true;

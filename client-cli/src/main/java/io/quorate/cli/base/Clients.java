@@ -91,7 +91,7 @@ public interface Clients {
         @Override
         public void release(KvClient client) {}
 
-        /** Closes all clients, ending their outstanding calls. The next command opens a new one. */
+        /** Closes all clients and ends their calls. The next command opens a new client. */
         @Override
         public void abort(KvClient client) {
             close();

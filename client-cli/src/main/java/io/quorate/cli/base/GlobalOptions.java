@@ -264,7 +264,7 @@ public final class GlobalOptions {
             tlsDirectory = found.tlsDirectory().or(() -> tlsDirectory);
     }
 
-    /** The options as environment variables. They are the defaults of commands in the shell. */
+    /** The options as environment variables. Commands in kvctl's shell use them as defaults. */
     public Map<String, String> environment() {
         Map<String, String> all = new TreeMap<>();
         all.put("KVCTL_ENDPOINTS", String.join(",", endpoints));
@@ -328,7 +328,7 @@ public final class GlobalOptions {
                 .orElse(options);
     }
 
-    /** How a command's client connects. An endpoint that is a URL is an illegal argument. */
+    /** A command's connection settings. Throws IllegalArgumentException if an endpoint is a URL. */
     Clients.Settings settings(Transport transport, Batching batching) {
         for (String endpoint : endpoints) {
             if (!endpoint.contains("://")) continue;

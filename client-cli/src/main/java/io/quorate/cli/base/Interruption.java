@@ -39,7 +39,7 @@ public final class Interruption {
 
     /**
      * Creates a handler that can watch for a closed output pipe. {@code readerGone} blocks until
-     * the pipe is closed, or returns false if the system cannot detect that.
+     * the pipe is closed. It returns false if the system cannot detect a closed pipe.
      */
     public Interruption(BooleanSupplier readerGone) {
         this.readerGone = readerGone;
@@ -71,7 +71,7 @@ public final class Interruption {
         onInterrupt(end, GRACE_DEFAULT);
     }
 
-    /** Sets the action that cancels the running command, and the grace period that it needs. */
+    /** Sets how to cancel the running command, and how long the command then gets to finish. */
     public synchronized void onInterrupt(Runnable end, Duration needs) {
         canceller = end;
         grace = needs;

@@ -42,9 +42,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * This login comes from kvctl's contexts file. If it has a user but no password file, takes the
-     * password file from the environment variables, unless they name another user. Ignores their
-     * other secrets, which are assumed to be for another cluster.
+     * Completes a login from kvctl's contexts file. If the login has a user but no password file,
+     * it takes the password file that the environment variables name, unless they name another
+     * user. Any other secret in those variables is ignored, as it is assumed to be for another
+     * cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

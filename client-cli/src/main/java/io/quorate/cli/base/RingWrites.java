@@ -80,7 +80,7 @@ public final class RingWrites {
         return count.get();
     }
 
-    /** Whether the keyspace may have changed, even if no key was written completely. */
+    /** Whether any write may have taken effect. This can be true even if no key is complete. */
     public boolean mayHaveWritten() {
         return mayHaveWritten;
     }
@@ -95,7 +95,7 @@ public final class RingWrites {
         forEach(keys.keySet(), key -> replace(key, keys.get(key)));
     }
 
-    /** Adds elements to sets. After a {@code KvException}, any of them may still be stored. */
+    /** Adds elements to sets. Even if a {@code KvException} is thrown, some may have been added. */
     public void add(Map<Bytes, List<Value>> keys) {
         forEach(keys.keySet(), key -> addElements(key, keys.get(key)));
     }
@@ -137,8 +137,8 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. Retries it after OVERLOADED if another call has succeeded meanwhile. In that
-     * case this call may just have lost to that one under the user's shared rate limit.
+     * Makes a call. After OVERLOADED, retries the call if a concurrent call has succeeded
+     * meanwhile. Both share the user's rate limit, so the other call may just have used it up.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

@@ -83,7 +83,7 @@ public final class ClosedLoop {
         return new BenchReport(measuredNanos, latencies, errors);
     }
 
-    /** Runs for a time, and also measures the requests that are outstanding at its end. */
+    /** Runs for a time, then also waits for and measures the requests that are still in flight. */
     public BenchReport runAndDrain(long nanos) throws InterruptedException {
         measuresEnding = true;
         return run(0, nanos);

@@ -11,7 +11,7 @@ import io.quorate.client.Ring;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits until a quorum keyspace's settings have changed, and prints the members it waits for. */
+/** Waits until a quorum keyspace's alteration ends, and prints the members that hold it up. */
 record AlterationWait(Subcommand command, KvClient client) {
 
     private static final long PAUSE_NANOS = 200_000_000;

@@ -23,8 +23,8 @@ final class LockFile implements AutoCloseable {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * Written into the lock file after it is deleted. It tells a process that still has the file
-     * open that this file no longer is the lock.
+     * Written to the lock file after the file is deleted. A process that still has the deleted file
+     * open sees this mark, and learns that locking that file no longer excludes anyone.
      */
     private static final byte[] RELEASED_MARK = {'.'};
 

@@ -70,8 +70,9 @@ public final class CompactCommand extends KeyspaceScopedCommand {
 
     /**
      * The client for the default keyspace's group, used when the command line has no {@code
-     * --keyspace}. Throws a usage error if the environment or the contexts file selects a keyspace
-     * in another group. The user may then mean that other group, and a compaction cannot be undone.
+     * --keyspace}. Throws a usage error if the environment or kvctl's contexts file selects a
+     * keyspace in another group. It is then unclear which group the user wants to compact, and a
+     * compaction cannot be undone.
      */
     private KvClient inFirstGroup(KvClient client) {
         String keyspace = globals().keyspace();

@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * Checks in an import's dry run whether all keys fit the keyspace's limits. To count overwritten
- * keys correctly, it keeps the size of every key in memory. That is costly, so it runs only if the
- * existing and imported totals together exceed a limit.
+ * keys correctly, the check keeps every key's size in memory. That is costly, so the check runs
+ * only if the keyspace would exceed a limit with every imported key counted as new.
  */
 final class CapacityCheck {
 

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  */
 record ImportCheckpoint(Path file, String task, long epoch) {
 
-    /** Restores the stats, and returns the source's revision. Empty if the import is new. */
+    /** Loads the saved stats. Returns the source's saved revision; empty if the import is new. */
     OptionalLong restore(ImportStats stats, Predicate<Bytes> exists) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
         if (!Files.isRegularFile(file)) throw invalid("is not a regular file");

@@ -85,7 +85,7 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         return wasInterrupted() ? Interruption.EXIT_CODE : cause.exitCode();
     }
 
-    /** A failure: its name for scripts, its message, and the exit code if no key was changed. */
+    /** A failure's name for scripts, its message, and the exit code to use if no key changed. */
     private record Cause(String reason, String words, int exitCode) {
 
         static Cause of(Exception failure) {
@@ -100,9 +100,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // If a request's outcome is unknown, exit with UNREACHABLE. The usual exit code means
-            // "a write may have happened", which could be wrong here. A query for a lease's TTL can
-            // also have an unknown outcome, because it goes through the log, yet it changes no key.
+            // This exit code is used only if no key was changed. So an unknown outcome gets
+            // UNREACHABLE instead of the usual "a write may have happened". Even a query for a
+            // lease's TTL can have an unknown outcome, because the query goes through the log.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

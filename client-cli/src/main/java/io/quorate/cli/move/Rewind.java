@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One run of {@code kvctl rewind}: ordinary writes give the keys of a prefix the values of an
- * earlier revision. Other threads may only call {@link #progress}.
+ * One run of {@code kvctl rewind}. It uses ordinary writes to reset the keys under a prefix to
+ * their values at an earlier revision. Other threads may only call {@link #progress}.
  */
 final class Rewind {
 

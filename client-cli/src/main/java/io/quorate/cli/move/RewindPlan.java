@@ -25,8 +25,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The writes that a rewind is going to make. They are kept in memory, because a container may have
- * no writable directory. Only the excess spills to a temporary file.
+ * The writes that {@code kvctl rewind} is going to make. They are kept in memory, because a
+ * container may have no writable directory. Only writes beyond the memory limit go to a temporary
+ * file.
  */
 final class RewindPlan implements Closeable {
 

@@ -46,7 +46,7 @@ public final class ErrorMessages {
                 + facts;
     }
 
-    /** The JSON error for a command that failed after the part that {@code done} describes. */
+    /** The JSON error for a partly completed command. {@code done} describes the completed part. */
     public static String partlyJson(String verb, KvException why, String done) {
         return json(verb, reasonName(why.reason()), Outcome.UNKNOWN, done, why.leader());
     }

@@ -17,7 +17,7 @@ public final class ExitCode {
     /** The write may have taken effect, or may still do so. */
     public static final int OUTCOME_UNKNOWN = 4;
 
-    /** Standard input or output, or a file, failed. The message gives the command's outcome. */
+    /** I/O failed on stdin, stdout or a file. Changes already made in the cluster remain. */
     public static final int BROKEN_STREAM = 5;
 
     /** A compare of the transaction did not hold, so the cluster did its {@code else} part. */

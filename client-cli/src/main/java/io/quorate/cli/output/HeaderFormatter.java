@@ -45,7 +45,7 @@ public final class HeaderFormatter {
         };
     }
 
-    /** Describes a session's read guarantees, in their declaration order. */
+    /** Describes a session's read guarantees, in the order of the {@code Guarantee} enum. */
     private static String describeGuarantees(Set<Guarantee> guarantees) {
         List<String> shown = new ArrayList<>();
         for (Guarantee guarantee : EnumSet.copyOf(guarantees)) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /** A command that makes a standby site the primary site. */
 abstract class SiteChangeCommand extends Subcommand {
 
-    /** How long a change may take to complete, beyond {@code --timeout}. */
+    /** The time allowed for a change of the primary site, in addition to {@code --timeout}. */
     static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

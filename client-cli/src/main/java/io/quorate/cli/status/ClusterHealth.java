@@ -101,7 +101,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
         return " does not answer";
     }
 
-    /** The problems of one non-metadata group, on the members that answer. */
+    /** The problems that the reachable members have in one group other than the metadata group. */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();
         if (!group.hasLeader()) return List.of(name + " has no leader");

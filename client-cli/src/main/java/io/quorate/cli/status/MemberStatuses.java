@@ -159,7 +159,7 @@ public record MemberStatuses(List<Row> rows) {
         return rows.stream().flatMap(one -> one.status().stream()).toList();
     }
 
-    /** The status of the leader of the latest term or, without one, of the most advanced member. */
+    /** The status of the newest leader or, if no leader answered, of the most advanced member. */
     public Optional<MemberStatus> mostUpToDate() {
         return statuses().stream().max(PROGRESS);
     }

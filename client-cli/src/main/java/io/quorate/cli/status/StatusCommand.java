@@ -43,8 +43,8 @@ public final class StatusCommand extends Subcommand {
 
     /**
      * The cap on the JSON field {@code cluster_version}. Scripts wait until that field equals 3
-     * before they create groups, so it must not rise further. The field {@code feature_level} has
-     * the real version.
+     * before they create groups, so the field stays at 3 even if the cluster's version is higher.
+     * The field {@code feature_level} has the real version.
      */
     private static final int VERSION_WITH_GROUPS = 3;
 

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl txn} and the parser of its text. Of other commands it knows only the base classes in
- * {@code cli.kv}.
+ * {@code kvctl txn} and the parser of its input. This package depends on no other command, only on
+ * the base classes in {@code cli.kv}.
  *
  * <p>Start reading at {@code TxnCommand}.
  */

@@ -101,9 +101,9 @@ final class MemberClients implements AutoCloseable {
     }
 
     /**
-     * Picks the first member from {@code start} on that has not failed recently.
+     * Picks the first member that has not failed recently, in round-robin order.
      *
-     * @param start the first candidate, which is also used if all have failed
+     * @param start the index of the first member to try. That member is picked if all have failed
      */
     Member pick(int start) {
         for (int i = 0; i < members.size(); i++) {

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Sends operations to a cluster and returns their outcomes. All keys have one prefix and one lease.
- * When the lease ends, the cluster deletes them and refuses late writes. Thread-safe.
+ * Sends operations to a cluster and returns their outcomes. All keys share one prefix and one
+ * lease. When the lease ends, the cluster deletes the keys and refuses late writes. Thread-safe.
  */
 final class OperationExecutor {
 

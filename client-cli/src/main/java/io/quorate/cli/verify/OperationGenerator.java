@@ -33,7 +33,7 @@ final class OperationGenerator {
     private final List<Choice> choices = new ArrayList<>();
     private final int weights;
 
-    /** The value that this client last read from each key. Its conditional puts expect it. */
+    /** The value that this client last read from each key, for use in its conditional puts. */
     private final Map<String, Response.Found> seen = new TreeMap<>();
 
     private long written;

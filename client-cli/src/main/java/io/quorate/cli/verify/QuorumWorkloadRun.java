@@ -33,7 +33,10 @@ import java.util.stream.IntStream;
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
-    /** After this many operations a new key replaces the oldest, to keep key histories short. */
+    /**
+     * Each time this many operations are recorded, the workload drops its oldest key and adds a new
+     * one. That keeps the history of each key short.
+     */
     private static final int OPERATIONS_PER_KEY = 100;
 
     /** How long the replicas may take to agree when the clients have ended. */
@@ -173,9 +176,9 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     }
 
     /**
-     * The keys and values that one member stores; empty if it does not answer. The read is
-     * eventual, so only that member's replica is asked. At any other consistency level, the client
-     * would send the read to whichever member took its last write.
+     * The keys and values that one member stores; empty if the member does not answer. The read
+     * uses eventual consistency, so it asks only that member's replica. At any other level, the
+     * client would send the read to the member that handled the client's last write.
      */
     private static Optional<Map<String, List<String>>> contentOf(KvClient member) {
         try {

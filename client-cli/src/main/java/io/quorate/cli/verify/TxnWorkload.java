@@ -92,7 +92,7 @@ public final class TxnWorkload {
         wrongSums.add(new Anomaly("wrong sum", why, List.of()));
     }
 
-    /** Puts a list's name in a random keyspace. Returns KEYSPACE:NAME, as used in the history. */
+    /** Picks a random keyspace for a list. Returns KEYSPACE:NAME, the list's id in the history. */
     private String list(RandomGenerator random, String name) {
         return accounts.keyspaces().get(random.nextInt(accounts.keyspaces().size())) + ":" + name;
     }

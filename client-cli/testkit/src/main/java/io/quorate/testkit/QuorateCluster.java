@@ -97,7 +97,7 @@ public final class QuorateCluster implements AutoCloseable {
         }
     }
 
-    /** Enables authentication. Returns empty while the cluster version is still too low. */
+    /** Enables authentication. Returns empty if the cluster version does not support that yet. */
     private Optional<AccountsResult> enableUsers() {
         try {
             return Optional.of(client.auth().enable(""));
@@ -155,8 +155,9 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     /**
-     * Sets up another client like {@link #client}, which the caller closes. It trusts the cluster's
-     * CA, if there is one, and has neither a certificate nor credentials.
+     * A builder for another client like {@link #client}. The caller must close the new client. That
+     * client trusts the cluster's CA, if there is one, and has neither a certificate nor
+     * credentials.
      */
     public KvClient.Builder clientBuilder() {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);

@@ -47,7 +47,7 @@ public final class QuorateExtension
         return store.get(this, QuorateCluster.class);
     }
 
-    /** Closes the cluster started for this test or class, but not that of an enclosing one. */
+    /** Closes the cluster started for this test or class. An enclosing class's cluster stays up. */
     private void end(ExtensionContext context) {
         Optional.ofNullable(context.getStore(CLUSTERS).remove(this, QuorateCluster.class))
                 .ifPresent(QuorateCluster::close);

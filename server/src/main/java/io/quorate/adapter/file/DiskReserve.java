@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects a nearly full disk, so that the node refuses writes while some space is left. The store
- * needs that space to flush and compact; without it, it could neither apply committed entries nor
- * serve reads. Not thread-safe.
+ * needs that space to flush and compact. Otherwise the store could neither apply committed entries
+ * nor serve reads. Not thread-safe.
  */
 public final class DiskReserve {
 

@@ -35,7 +35,7 @@ record AccessCheck(Authority authority, Executor thread) {
 
     /**
      * Responds with the data from {@code page}, if the caller is authorized. {@code page} gets the
-     * user's name and the visitor; while authentication is off, it gets empty values instead.
+     * user's name and the request's sender. While authentication is off, both are empty.
      */
     CompletionStage<HttpReply> console(
             Visitor visitor, Permission permission, String path, Page page) {

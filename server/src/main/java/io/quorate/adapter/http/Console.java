@@ -25,7 +25,7 @@ public interface Console {
     /** Whether the page may change keys. */
     boolean allowsChanges();
 
-    /** Changes a key. The future fails only if access is denied; other errors are outcomes. */
+    /** Changes a key. Only denied access fails the future; the result reports other errors. */
     CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
     /** A query about keys or keyspaces. Keys may be any bytes. */

@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Sends server-sent events to all open consoles, once a second. While authentication is on, each
- * caller is authorized again for every event, and the data is collected with its credentials. While
- * no console is open, nothing is collected. Runs on the server's thread.
+ * caller is authorized again for every event, and the event's data is read with that caller's
+ * credentials. While no console is open, no data is read. Runs on the server's thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in channelInactive.
 final class EventStreams {

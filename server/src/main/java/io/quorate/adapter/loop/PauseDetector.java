@@ -16,14 +16,14 @@ final class PauseDetector {
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
     /**
-     * The interval of the timer that runs after an event loop pause. The loop reads its sockets
-     * between two ticks.
+     * The interval of a timer that starts to tick after an event loop pause. Between any two ticks,
+     * the loop reads its sockets.
      */
     static final long TICK_NANOS = 30_000_000;
 
     /**
-     * For how many timer ticks after a pause new requests are assumed to have waited through it. By
-     * then the event loop has read the data that piled up in its sockets.
+     * Requests that are read within this many timer ticks after a pause are assumed to have waited
+     * during the pause. By then the event loop has read the data that piled up in its sockets.
      */
     static final int BACKLOG_TICKS = 16;
 

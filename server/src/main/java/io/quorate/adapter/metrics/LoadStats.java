@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 public record LoadStats(Kind reads, Kind writes, Kind syncs) {
 
     /**
-     * The totals for reads, writes or fsyncs. {@code count} counts operations. One pipelined
-     * response covers several operations. {@code seconds} is the total latency of the responses.
+     * The totals for reads, writes or fsyncs. {@code count} counts operations, and may exceed
+     * {@code responses}, because one pipelined response covers several operations. {@code seconds}
+     * is the total latency of the responses.
      */
     public record Kind(long count, long responses, double seconds) {
 

@@ -123,7 +123,7 @@ public final class NodeMetrics implements AutoCloseable {
                 () -> offset.get().map(its -> its.error() / 1e6).orElse(Double.NaN));
     }
 
-    /** Registers the gauge that warns when old revisions are filling the disk. */
+    /** Registers the gauge that warns when old revisions of keys take up too much disk space. */
     public void watchHistory(BooleanSupplier isHigh) {
         meters.flag(
                 "quorate.disk.history.high",

@@ -30,8 +30,9 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
     }
 
     /**
-     * The state of a replica: this node's own, or what a peer last reported. A replica with no
-     * report counts as serving, because a node outside the replica set gets no reports.
+     * A replica's state: the local state for this node, and the last reported state for a peer. A
+     * replica with no report counts as serving, because this node gets no reports while it is
+     * outside the replica set.
      */
     private ReplicaCondition conditionOf(NodeId replica) {
         for (RingStatus.Peer peer : status.peers()) {

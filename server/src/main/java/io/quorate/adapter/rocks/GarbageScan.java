@@ -75,8 +75,8 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
     }
 
     /**
-     * Measures the stored and live bytes of the next key range. If enough deleted rows precede the
-     * first live row, the returned range ends at that row.
+     * Measures the stored and live bytes of a key range that starts at {@code from}. If the range
+     * starts with enough deleted rows to be worth compacting, it ends at the first live row.
      */
     Usage next(byte[] from) throws RocksDBException {
         long rest = storedBytes(from, END);
@@ -111,7 +111,7 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
         int shared = Math.max(0, Arrays.mismatch(keyBefore, key));
         long row = (long) ROW_OVERHEAD_BYTES + key.length - shared + valueBytes;
         row += shared / RESTART_INTERVAL;
-        // Add the row's share of a block's overhead: one uncompressed key and one index key.
+        // Each SST block also stores an uncompressed key and an index key. Add this row's share.
         return row + (shared + key.length) * Math.min(row, BLOCK_BYTES) / BLOCK_BYTES;
     }
 

@@ -70,7 +70,7 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // Start with CHANGES and HISTORY: compacting them needs almost no free disk space.
+        // Compact the column families CHANGES and HISTORY first: they need almost no free disk.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -145,7 +145,7 @@ final class ManualCompactor implements AutoCloseable {
         private final GarbageScan scan;
         private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
-        /** Whether to scan for deleted rows. True at first, for deletes from before a restart. */
+        /** Whether to scan for deleted rows. Starts true, to find deletes from before a restart. */
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
@@ -276,9 +276,9 @@ final class ManualCompactor implements AutoCloseable {
     }
 
     /**
-     * Merges some small SST files if there are too many. It picks the files whose key ranges are
-     * closest together, because all data between them is rewritten too. Returns whether the number
-     * of small files fell.
+     * Merges some small SST files if there are too many. Picks the files whose key ranges are
+     * closest together, because the merge also rewrites all data between those ranges. Returns
+     * whether the number of small files fell.
      */
     private boolean mergeSmallFiles() throws RocksDBException {
         List<SstFileMetaData> small = smallFiles();

@@ -74,9 +74,9 @@ final class OpenFileLimits {
     }
 
     /**
-     * Recomputes each store's open-file limit in proportion to its file count. Lowers a limit only
-     * when file descriptors are scarce. Small stores get their share first, rounded up to a
-     * minimum. The large stores then divide the remaining descriptors.
+     * Divides the file descriptors among the stores, in proportion to their file counts. Small
+     * stores are served first, and get at least a minimum. The large stores divide the rest. A
+     * store's open-file limit is lowered only when descriptors are scarce.
      */
     void rebalance() {
         record Counted(RocksStore store, Use use, int files) {}

@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
  * memtable memory and the open-file limit; RocksDB's threads are process-wide anyway. Thread-safe.
  *
  * <p>At the memtable limit, RocksDB would flush whichever database writes next, however small its
- * memtables. So a background thread flushes the fullest one before that.
+ * memtables. So a background thread flushes the fullest database before the limit is reached.
  */
 public final class RocksBudget {
 

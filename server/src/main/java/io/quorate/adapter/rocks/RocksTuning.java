@@ -29,9 +29,9 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * The memtable budget is divided by this number to get the size of one memtable. It estimates
-     * how many exist at once. The two busy column families (current values, and changes by
-     * revision) each have one active memtable and up to two being flushed: two to six in all.
+     * About how many memtables exist at once. Each gets this share of the memtable budget. Two
+     * column families are busy: current values, and changes by revision. Each has one active
+     * memtable and up to two being flushed, which makes two to six in all.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A RocksDB snapshot, for use by one thread at a time. Another thread may close the store. The
- * closing thread then waits for any call in progress, and releases this view.
+ * A RocksDB snapshot, for use by one thread at a time. If another thread closes the store, that
+ * thread waits for any call in progress on this view, and then releases the view.
  */
 final class RocksView implements StoreView {
 

@@ -45,12 +45,12 @@ final class ScanThrottle {
         overwrittenNanos = nowNanos;
     }
 
-    /** Whether the pause since the last scan is long enough to scan for deleted rows. */
+    /** Whether enough time has passed since the last scan to begin one for deleted rows. */
     boolean allowsPass(long nowNanos) {
         return hasPaused(nowNanos, PAUSE_FACTOR);
     }
 
-    /** Whether the pause since the last scan is long enough to scan for overwritten rows. */
+    /** Whether enough time has passed since the last scan to begin one for overwritten rows. */
     boolean allowsPassForOverwrites(long nowNanos) {
         boolean goOn = nowNanos - overwrittenNanos < LULL_NANOS_MAX;
         return hasPaused(nowNanos, goOn ? PAUSE_FACTOR_OF_OVERWRITES : PAUSE_FACTOR);

@@ -47,8 +47,8 @@ final class WriteThrottle {
     }
 
     /**
-     * Records a refused write. Its retry is delayed by the size of this write plus the size of the
-     * previous write, divided by the allowed write rate.
+     * Records a refused write. The retry must wait as long as this write and the previous write
+     * together would take at the allowed write rate.
      */
     void refused(int bytes) {
         isActive = true;

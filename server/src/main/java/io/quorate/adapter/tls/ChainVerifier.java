@@ -25,7 +25,8 @@ record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustMan
 
     /**
      * Whether a CA is trusted only for user certificates. CAs are compared by public key, because
-     * the user CA may be an intermediate under the nodes' root CA, and may have been renewed.
+     * the user CA's certificate may have been renewed, or may be an intermediate certificate under
+     * the nodes' root CA.
      */
     private boolean signsOnlyUsers(X509Certificate ca) {
         return users.hasKeyOf(ca) && !nodes.hasKeyOf(ca);

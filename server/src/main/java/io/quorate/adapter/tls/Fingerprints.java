@@ -78,7 +78,7 @@ final class Fingerprints {
         }
     }
 
-    /** Reads a certificate body's signature algorithm. It follows the version and serial number. */
+    /** Reads a certificate body's signature algorithm, the field after the serial number. */
     private static byte[] signatureAlgorithm(byte[] body) {
         ByteBuffer fields = content(ByteBuffer.wrap(body));
         if (fields.get(0) == VERSION) content(fields);

@@ -38,8 +38,8 @@ final class Handshaker implements AutoCloseable {
      * Adds TLS to the pipeline after a handler. Call on the connection's event loop.
      *
      * @param prepare configures the SSL engine
-     * @return the peer's identity, which completes before any of its data is passed on. If it
-     *     fails, the connection is closed
+     * @return a future of the peer's identity. It completes before any data from the peer is passed
+     *     on. If the future fails, the connection is closed
      */
     Future<Optional<Identity>> begin(
             ChannelHandlerContext after,

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param node the id of a node of this cluster, which need not be a member
  * @param user the user name, without control characters
- * @param fingerprints one for each valid encoding of the certificate. A certificate can have
- *     several, and the CA may have issued any one of them
+ * @param fingerprints one for each valid encoding of the certificate. The same certificate can be
+ *     encoded in several ways, and the CA may have used any of them
  */
 public record Identity(Optional<String> node, Optional<String> user, List<String> fingerprints) {}

@@ -107,7 +107,7 @@ final class PendingHandshakes {
             return true;
         }
 
-        /** Whether a handshake limit closed the connection and already reported the failure. */
+        /** Whether the handshake was cut off by a limit. If so, the failure is already reported. */
         boolean hasFailed() {
             return hasFailed;
         }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 final class PlainAddresses {
 
     /**
-     * How long to remember that an address has no TLS, if no connection to it is opened. A
-     * reconnect normally comes sooner.
+     * How long to remember that an address has no TLS while no connection to it has been opened.
+     * Normally a reconnect opens one within this time.
      */
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -31,8 +31,8 @@ final class PlainAddresses {
     }
 
     /**
-     * Whether a new connection is to use plain text instead of TLS. If so, its address stays marked
-     * as plain text at least until the connection closes.
+     * Whether a new connection must use plain text instead of TLS. If so, the remote address stays
+     * marked as plain text at least until this connection closes.
      */
     synchronized boolean join(Channel connection) {
         long now = System.nanoTime();

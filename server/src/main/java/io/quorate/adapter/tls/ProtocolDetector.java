@@ -6,7 +6,10 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 
 import java.util.List;
 
-/** Tells TLS, HTTP/2 and HTTP/1.1 apart by the first two bytes, and then leaves the pipeline. */
+/**
+ * A Netty handler that detects TLS, HTTP/2 or HTTP/1.1 by the first two bytes, and then removes
+ * itself from the pipeline.
+ */
 abstract class ProtocolDetector extends ByteToMessageDecoder {
 
     /** The content type of a record that begins a handshake (RFC 8446, section 5.1). */
@@ -20,7 +23,7 @@ abstract class ProtocolDetector extends ByteToMessageDecoder {
 
     private boolean isRefused;
 
-    /** Handles TLS, and may add handlers after {@code context}. Returns false to refuse it. */
+    /** Handles a TLS connection; false refuses it. May add handlers after {@code context}. */
     abstract boolean tls(ChannelHandlerContext context);
 
     /** Handles a connection without TLS. Returns false to refuse it. */

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 import javax.net.ssl.SSLException;
 
-/** Counts and logs a port's failed handshakes on its event loop. Any thread may read the counts. */
+/** Counts and logs a port's failed handshakes. Runs on the event loop; any thread reads counts. */
 public final class TlsFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsFailures.class);

@@ -27,7 +27,7 @@ record TrustedCas(Path file, X509TrustManager verifier) {
         SERVER
     }
 
-    /** The {@code authType} to give the JDK's trust manager for TLS 1.3, where keys only sign. */
+    /** The {@code authType} for the JDK's trust manager. TLS 1.3 uses certificates only to sign. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
     static TrustedCas of(PemFile file) throws CertificateFileException {

@@ -55,7 +55,7 @@ public final class DatagramCipher {
     private final Map<Integer, Inbound> inbound = new HashMap<>();
     private final Map<NodeId, Outbound> outbound = new HashMap<>();
 
-    /** Generates the key that a node must use for its datagrams, replacing any earlier one. */
+    /** Generates the key for the datagrams that {@code sender} sends here. Revokes its old key. */
     public Bytes issueKey(NodeId sender) {
         revokeKey(sender);
         var random = new SecureRandom();
@@ -72,7 +72,10 @@ public final class DatagramCipher {
         inbound.values().removeIf(key -> key.sender().equals(sender));
     }
 
-    /** Encrypts future datagrams to a node with the key that it issued; an empty key clears it. */
+    /**
+     * Sets the key that encrypts future datagrams to {@code receiver}, which issued that key. An
+     * empty key removes the current one.
+     */
     public void useKey(NodeId receiver, Bytes issued) {
         outbound.remove(receiver);
         if (issued.size() != Integer.BYTES + SECRET_BYTES) return;

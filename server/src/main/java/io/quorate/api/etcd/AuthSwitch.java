@@ -45,8 +45,8 @@ final class AuthSwitch {
 
     /**
      * Prepares for a change of users or roles, and completes when the change can be attempted. If
-     * authentication is off, turns it on in open mode, where anonymous callers have the role root.
-     * Leaves it off if the change would fail anyway.
+     * authentication is off, this method enables it in open mode, where anonymous callers have the
+     * role root. Authentication stays off if the change would fail anyway.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.caughtUp().thenCompose(_ -> open(call, canSucceed));

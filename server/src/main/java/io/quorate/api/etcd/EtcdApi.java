@@ -63,7 +63,7 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** Methods for inspecting a member. They are served even while it refuses all other methods. */
+    /** Methods that inspect a member. The member serves them even while it refuses all others. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final Set<String> READ_ONLY =

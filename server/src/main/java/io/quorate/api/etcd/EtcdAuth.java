@@ -168,7 +168,7 @@ final class EtcdAuth {
                                         .build());
     }
 
-    /** Ignores a permission change to the role root, which may do everything, as in etcd. */
+    /** Ignores a change to the root role's permissions. As in etcd, that role may do everything. */
     private static CompletableFuture<Etcd.HeaderResponse> ofRoleRoot(EtcdCall call) {
         return grants(call, AccountEditor.ROOT_ROLE).thenCompose(_ -> unchanged(call));
     }
@@ -255,8 +255,9 @@ final class EtcdAuth {
     }
 
     /**
-     * Sends a change to users or roles, and translates its errors to etcd's. Fails with {@code
-     * ofName} if the name to add exists, the name to change is missing, or authentication is off.
+     * Sends a change to users or roles, and translates its errors to etcd's. Fails with the error
+     * {@code ofName} if a user or role to add already exists, if one to change is missing, or if
+     * authentication is off.
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

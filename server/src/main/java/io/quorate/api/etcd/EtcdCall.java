@@ -60,8 +60,8 @@ import java.util.function.UnaryOperator;
 final class EtcdCall {
 
     /**
-     * How long this member retries a call, which matches etcd's own request timeout. It must
-     * outlast an election, because etcd's clients do not retry writes.
+     * How long this member retries a call. The time equals etcd's own request timeout. It must be
+     * longer than an election, because etcd's clients do not retry writes.
      */
     private static final long RETRY_TIMEOUT_MILLIS = 7_000;
 
@@ -410,8 +410,8 @@ final class EtcdCall {
     }
 
     /**
-     * Waits until this node has applied a revision. The result is false if the wait fails, as
-     * during an election or when this node lags. The write itself is committed either way.
+     * Waits until this node has applied a committed write's revision. The result is false if the
+     * wait fails, as during an election or when this node lags. The write stays committed.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
         if (node.revision() >= revision) return completedFuture(true);
@@ -440,7 +440,7 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // Setting "no key limit" is a no-op that creates revision 1: an empty store has no limit.
+        // An empty store has no key limit, so setting "no limit" only creates revision 1.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

@@ -66,7 +66,10 @@ final class EtcdLocks {
         }
     }
 
-    /** One attempt at a lock: joins its queue, or waits on the entry of {@code createRevision}. */
+    /**
+     * One request for a lock. It joins the lock's queue if {@code createRevision} is 0. Otherwise
+     * it waits with the queue entry that was created at that revision.
+     */
     private interface Attempt {
         CompletableFuture<Place> make(
                 EtcdCall caller, long lease, long createRevision, long waitMillis);
@@ -216,7 +219,7 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // Unless the value is too large, INVALID means a bad leader key. Report it as "not leader".
+        // If the value's size is valid, INVALID means a bad leader key: report "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

@@ -10,7 +10,10 @@ import io.quorate.etcd.Etcd;
 
 import java.util.UUID;
 
-/** What etcd calls share at this node. {@code first} is group 1, home of the default keyspace. */
+/**
+ * What etcd calls share at this node. {@code first} is the metadata group, which also stores the
+ * default keyspace.
+ */
 record EtcdNode(
         EventLoop loop,
         Dispatcher dispatcher,

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One attempt at an etcd transaction. Quorate's transactions cannot read at a past revision, so
- * this class does such reads beforehand. Their results never change. For a put with {@code
- * ignore_value} or {@code ignore_lease}, this class also reads the key beforehand. The transaction
- * then commits only if that key has not changed since. Runs on the event loop.
+ * this class does such reads beforehand. That is safe, because a past revision never changes. For a
+ * put with {@code ignore_value} or {@code ignore_lease}, this class also reads the key beforehand.
+ * The transaction then commits only if that key has not changed since. Runs on the event loop.
  */
 final class EtcdTxn {
 

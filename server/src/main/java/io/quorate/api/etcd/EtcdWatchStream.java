@@ -219,7 +219,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return fragmentsOf.map(watches::get).orElse(watch);
     }
 
-    /** Whether a watch may take more events. If not, it is notified when to ask again. */
+    /** Whether a watch may take more events now. A refused watch is woken later, to ask again. */
     boolean mayRead(EtcdWatch watch) {
         if (nextToSend(watch).equals(watch)) return partial.mayRead(watch, () -> isReady(watch));
         blocked.add(watch);

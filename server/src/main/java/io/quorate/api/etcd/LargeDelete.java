@@ -67,8 +67,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // Read on until there are two keys, since one page may hold only one. The last key read is
-        // the exclusive end of the next delete, so a single key would delete nothing.
+        // Read pages until there are at least two keys; a page may hold only one. The next delete
+        // stops just before the last key read, so with a single key it would delete nothing.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)

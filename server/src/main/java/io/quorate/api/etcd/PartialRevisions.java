@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the memory for incomplete revisions: an etcd watch buffers a revision's events until all
- * of them have arrived. Over the limit, all of the node's watches pause, except the one that has
- * been buffering longest. That watch continues even if its client reads nothing. Its unread
+ * Limits the memory in which etcd watches buffer events. A watch buffers a revision's events until
+ * all of them have arrived. Over the limit, all of the node's watches pause, except the one that
+ * has been buffering longest. That watch continues even if its client reads nothing. The unread
  * responses count against the memory budget for responses. Used on the event loop.
  */
 final class PartialRevisions {

@@ -25,8 +25,8 @@ final class TxnParser {
     }
 
     /**
-     * @param listMax the most compares or operations allowed in one list at this nesting level; as
-     *     in etcd, each enclosing transaction reduces it by the length of its longest list
+     * @param listMax the most compares or operations allowed in one list at this nesting level. As
+     *     in etcd, each enclosing transaction's longest list is subtracted from the limit
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();

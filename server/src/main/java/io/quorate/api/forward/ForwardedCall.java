@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Forwards one client's messages to the leader, and its responses and refusals back unchanged. Each
- * side is read only as fast as the other takes messages. Runs on the event loop.
+ * Forwards one client's messages to the leader. Relays the leader's responses and refusals back
+ * unchanged. Each side is read only as fast as the other takes messages. Runs on the event loop.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -76,8 +76,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Begins to forward a call to any member. {@code unreachable} gives the error if the call does
-     * not reach that member.
+     * Begins to forward a call to a member that need not be the leader. {@code unreachable} gives
+     * the error if the call does not reach that member.
      */
     ForwardedCall(
             EventLoop loop,
@@ -213,9 +213,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The error for a forwarded call that the leader has not answered. Empty for a stream that
-     * reached the leader, because its pending operations may have taken effect. The client would
-     * take an error to mean that they did not.
+     * The error for a forwarded call that the leader has not answered. A stream that reached the
+     * leader gets no error. Its pending operations may have taken effect, but an error would tell
+     * the client that none did.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

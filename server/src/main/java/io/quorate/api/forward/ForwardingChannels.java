@@ -70,7 +70,7 @@ public final class ForwardingChannels {
             cached = open(leader);
             open.put(leader.id(), cached);
         }
-        // Reconnect at once: the backoff may stem from an outage before this member became leader.
+        // Reconnect at once: the backoff may stem from an outage before the target became leader.
         cached.target().channel().resetConnectBackoff();
         return Optional.of(cached.target());
     }

@@ -19,9 +19,9 @@ public record ClientWrite<T>(
 
     /**
      * The outcome to report to the client. A client may reuse a sequence number for a different
-     * write. If the two writes' checksums also collide, the state machine sees a retry and returns
-     * the earlier write's outcome. So an outcome that does not fit this write is turned into a
-     * rejection.
+     * write. If the two writes' checksums also collide, the state machine mistakes the second write
+     * for a retry and returns the first write's outcome. So this method returns a rejection if the
+     * outcome cannot belong to this write.
      */
     public Outcome validate(Outcome outcome) {
         return command instanceof Command.Once once

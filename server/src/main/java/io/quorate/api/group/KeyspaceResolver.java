@@ -167,8 +167,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * One read by keyspace name. If the name is unknown, it looks the name up with a linearizable
-     * read and retries once.
+     * A read in a keyspace that is given by name. If this node does not know the name, the name is
+     * looked up with a linearizable read, and the original read is retried once.
      */
     private final class NamedRead implements ReadCallback {
 
@@ -215,9 +215,9 @@ public record KeyspaceResolver(
         }
 
         /**
-         * Reports the failure, or redirects the client if the keyspace lives in another group. In
-         * that case the read may have failed only because it asked this group for a revision of the
-         * other one.
+         * Reports the failure, or redirects the client if the keyspace lives in another group. Each
+         * group has its own revisions, so the read may have failed only because its revision was
+         * meant for that other group.
          */
         @Override
         public void failed(Failure why) {

@@ -18,7 +18,7 @@ import io.quorate.v1.SessionGuarantee;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A read's consistency level. Each builds its own replica request and response header. */
+/** A read's consistency level. Each level builds its own replica request and response header. */
 public sealed interface ReadLevel {
 
     ReadLevel LINEARIZABLE = new Current(ReplicaInput.ReadLevel.LINEARIZABLE);
@@ -144,7 +144,7 @@ public sealed interface ReadLevel {
                     headers.lastGroup());
         }
 
-        /** Builds the read. A new session has seen nothing, so an eventual read suffices. */
+        /** Builds the read. If the session has seen nothing yet, an eventual read suffices. */
         @Override
         public ReplicaInput.Request read(ReadCallback callback) {
             if (token.isNew()) return EVENTUAL.read(callback);

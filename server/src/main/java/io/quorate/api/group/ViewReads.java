@@ -31,7 +31,7 @@ public record ViewReads(
         ResponseBudget responseBudget,
         OpenReads ofNode) {
 
-    /** The most open views (store snapshots) per node. Each keeps its rows from being reclaimed. */
+    /** The most open views (store snapshots) per node. An open view keeps old rows on disk. */
     private static final int OPEN_MAX = 256;
 
     /** Receives a view on the event loop, and must {@link #close close} it. */
@@ -88,8 +88,8 @@ public record ViewReads(
     }
 
     /**
-     * Runs a linearizable query of a keyspace on the pool. If the read fails, for example because
-     * the keyspace was deleted, the call ends with the reason.
+     * Runs a linearizable query of a keyspace in the read thread pool. If the read fails, for
+     * example because the keyspace was deleted, the call ends with that error.
      */
     public <T> void query(
             int keyspace,

@@ -92,9 +92,9 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. The error may mean that an earlier
-     * attempt was applied, but its result is lost. It then includes a response header with the
-     * revision.
+     * The error for a command that the state machine rejected. Some errors mean that an earlier
+     * attempt was applied, but its result is lost. Such an error includes a response header with
+     * the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection, calls);

@@ -45,7 +45,7 @@ final class ClusterSurvey {
         }
     }
 
-    /** Records a later round of polling. A queried node that did not respond counts as down. */
+    /** Records the responses to a repeated poll. A queried node without a response is down. */
     void update(Set<NodeId> queried, Map<NodeId, ListGroupsResponse> round) {
         responses.keySet().removeAll(queried);
         responses.putAll(round);

@@ -110,8 +110,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * The replica set of a quorum keyspace; empty for other keyspaces. Always empty unless this is
-     * group 1, which alone stores the keyspace directory.
+     * The replica set of a quorum keyspace; empty for other keyspaces. Always empty outside the
+     * metadata group, because only that group stores the keyspace directory.
      */
     Optional<Ring> ringOf(int keyspace) {
         return group.state().directory().locations().stream()

@@ -207,7 +207,10 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         recovery.recover(request, responses);
     }
 
-    /** Resolves a keyspace name in this group. Group 1 also resolves quorum keyspaces' names. */
+    /**
+     * Resolves the name of a keyspace in this group. The metadata group also resolves the names of
+     * quorum keyspaces.
+     */
     private void resolveName(String name, StreamObserver<?> responses, IntConsumer then) {
         Requests.check(Keyspaces.whyInvalidName(name));
         group.names().with(placement::quorumKeyspace).resolve(name, responses, then);

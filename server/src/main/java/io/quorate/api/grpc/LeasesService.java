@@ -72,8 +72,8 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     /**
      * Serves a stream of lease renewals, one at a time. The next request is read only after the
-     * previous response is queued. It is served only after that response has left the send buffer.
-     * So if a client does not read, this node buffers at most one response for it.
+     * previous response is queued, and is served only after that response has left the send buffer.
+     * So this node buffers at most one response for a client that does not read.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {

@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys. It
- * gives up on those that do not respond. Only an operator may decide this, never a replica. Runs on
- * the event loop.
+ * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys.
+ * The keyspace stops waiting for the replicas that do not respond. Only an operator may request
+ * this recovery; a replica never starts it. Runs on the event loop.
  */
 record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
 

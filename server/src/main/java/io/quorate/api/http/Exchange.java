@@ -45,7 +45,7 @@ final class Exchange {
     /** The largest message translated on the event loop. That takes under a millisecond. */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
-    /** How long a client may leave a response unread while the budget of responses is used up. */
+    /** How long a client may leave a response unread while the memory for responses is used up. */
     private static final long UNREAD_SECONDS_MAX = 10;
 
     /** A streaming call's service is asked to pause while this many response bytes are unsent. */

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
-    /** How long a client may take for its first request, and for each body. */
+    /** How long a client may take to send its first request, and to send each request body. */
     private static final long REQUEST_SECONDS = 10;
 
     private static final long IDLE_SECONDS = 60;

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * An HTTP/2 connection whose streams are gRPC calls, which pass through the tunnel unchanged, or
- * requests to the HTTP API, which are translated. Runs on the event loop.
+ * An HTTP/2 connection with both gRPC calls and HTTP API requests. The calls pass unchanged through
+ * a {@code GrpcTunnel} to the gRPC server. The requests are translated. Runs on the event loop.
  */
 final class MixedConnection extends ChannelInboundHandlerAdapter {
 

@@ -82,7 +82,7 @@ final class MultiTxnParts {
         return new TxnPart(group, all);
     }
 
-    /** Whether an outcome could be this request's, judging by its kind, groups and results. */
+    /** Whether an outcome fits this request in its kind, its number of groups and its results. */
     boolean matches(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unmet unmet -> failed(unmet).isPresent();

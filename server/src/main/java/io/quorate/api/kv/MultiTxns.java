@@ -53,8 +53,8 @@ public record MultiTxns(
 
     /**
      * Runs a transaction. This node's copies of the keyspace list and the cluster version may be
-     * stale. If they would cause a refusal, the node first catches up with group 1, which stores
-     * them, and checks again.
+     * stale. So before refusing a transaction because of these copies, the node catches up with the
+     * metadata group, which stores the originals, and checks again.
      */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         check(request);
@@ -123,9 +123,9 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id. Empty for a deleted keyspace that had its own group. That
-     * holds even during log replay after a restart, when the metadata group briefly lists the
-     * deleted keyspace again.
+     * Finds a keyspace's group and id. The result is empty for a deleted keyspace that had its own
+     * group. It stays empty during log replay after a restart, although the metadata group then
+     * briefly lists the deleted keyspace again.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

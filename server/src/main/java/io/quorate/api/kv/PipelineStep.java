@@ -80,7 +80,7 @@ abstract sealed class PipelineStep
     /** Passes the operation to the replica. The step may be done before this returns. */
     abstract void begin();
 
-    /** Whether the result may be megabytes large. Its size is known only once it is done. */
+    /** Whether the result may take megabytes. The size is known only when the step is done. */
     boolean mayHaveLargeResult() {
         return false;
     }

@@ -71,9 +71,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The started gets that may postpone reading until there is memory for their result. They read
-     * in request order, which is also the order in which results are sent. Otherwise a later result
-     * could take the memory that an earlier one needs.
+     * The started get operations that may have to wait for memory for their results. They read the
+     * store in request order, which is also the order in which results are sent. Otherwise a later
+     * result could take the memory that an earlier result needs.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -264,8 +264,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when a get's consistency level is satisfied. Earlier waiting gets read first, because
-     * a later read must not show an older state.
+     * Called when the replica is fresh enough for a get's consistency level. Gets that wait for
+     * memory read in request order, because a later read must not show an older state.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;

@@ -31,7 +31,7 @@ final class EnqueuedCall {
                 why -> Responses.fail(call, toClientStatus((StatusRuntimeException) why)));
     }
 
-    /** The error for the client: "outcome unknown" if it may still be queued for the lock. */
+    /** The error to return: "outcome unknown" if the client may still be in the lock's queue. */
     private static StatusRuntimeException toClientStatus(StatusRuntimeException why) {
         Status rpc = GrpcErrors.rpc(why);
         ErrorDetail detail = GrpcErrors.detail(rpc);

@@ -18,7 +18,10 @@ import java.util.function.LongSupplier;
 /** What the lock and election services depend on. {@code clock} gives monotonic nanoseconds. */
 public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
 
-    /** Removes a lock's queue entry and responds. {@code response} is told whether it existed. */
+    /**
+     * Removes an entry from a lock's queue, and responds. The function {@code response} builds the
+     * response from the header and from whether the entry existed.
+     */
     <R> void dequeue(
             Fence place,
             StreamObserver<R> responses,

@@ -34,7 +34,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         /** A matching change was made. */
         void changed();
 
-        /** Called when only changes that do not match the watch arrive. The idle timer restarts. */
+        /** Called when changes arrive but none of them matches. The idle timer restarts. */
         default void othersChanged(long through) {}
 
         /** A compaction has removed revisions that the watch has not seen yet. */

@@ -1,5 +1,6 @@
 /**
- * The services for locks and elections, which are queues of keys. It must not know other services.
+ * The services for locks and elections. Each lock or election is a queue of keys. This package must
+ * not depend on other services.
  *
  * <p>Start reading at {@link io.quorate.api.lock.LockQueue}.
  */

@@ -150,8 +150,8 @@ public final class RingKvService implements BindableService {
     }
 
     /**
-     * Submits a request to the ring and responds. Its memory stays charged until the ring replies,
-     * even if the client has gone.
+     * Submits a request to the quorum keyspace, and responds to the call. The request counts toward
+     * the memory budget until the keyspace replies, even if the client has disconnected.
      */
     private <R extends RingReply, A> void submit(
             RingRequest asked, Class<R> success, StreamObserver<A> call, Function<R, A> response) {

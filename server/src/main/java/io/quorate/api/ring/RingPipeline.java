@@ -76,13 +76,16 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
-    /** Fails the stream with this error, unless it has already failed or started its one batch. */
+    /** Fails the stream, unless the stream has already failed or its only batch has started. */
     private void refuse(StatusRuntimeException why) {
         if (!isBegun) call.onError(why);
         isBegun = true;
     }
 
-    /** Starts the batch. Its memory is charged until the ring replies, even if the client left. */
+    /**
+     * Starts the batch's operations. The batch counts toward the memory budget until all of them
+     * have finished, even if the client has disconnected.
+     */
     private void begin(PipelineRequest batch) {
         isBegun = true;
         begunNanos = System.nanoTime();

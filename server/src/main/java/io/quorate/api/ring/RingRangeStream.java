@@ -16,7 +16,7 @@ import io.quorate.v1.RangeResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a ring's range page by page, as fast as the client takes them. Runs on the event loop. */
+/** Streams a quorum keyspace's key range in pages, at the client's pace. Runs on the event loop. */
 final class RingRangeStream {
 
     private final RangeRequest request;

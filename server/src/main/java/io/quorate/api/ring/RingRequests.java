@@ -79,7 +79,7 @@ public final class RingRequests {
         };
     }
 
-    /** Whether a request changes the ring (copies, R, W or replicas), not just the limits. */
+    /** Whether a request changes a keyspace's ring (N, R, W or replicas), not just its limits. */
     public static boolean altersRing(AlterKeyspaceRequest request) {
         return request.hasCopies()
                 || request.hasR()

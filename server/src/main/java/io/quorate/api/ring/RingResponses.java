@@ -30,7 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Passes calls to a ring, and turns its replies into headers and statuses. */
+/** Passes calls to a quorum keyspace, and turns the replies into headers and gRPC statuses. */
 public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
 
     /**
@@ -40,8 +40,8 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
 
     /**
-     * Submits a request to the ring, and ends the client's call if that fails. Runs {@code
-     * releaseMemory} whatever the reply is.
+     * Submits a request to the quorum keyspace. If the request fails, ends the client's call with
+     * the error. Runs {@code releaseMemory} whatever the reply is.
      */
     <R extends RingReply> void submit(
             RingRequest call,

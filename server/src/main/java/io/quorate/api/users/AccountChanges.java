@@ -38,8 +38,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Submits changes of users and roles to group 1, and reads them. Runs on the event loop. {@code
- * otherLeader} is a channel to the peer port of group 1's leader, if that is another member.
+ * Changes and reads users and roles in the metadata group. Runs on the event loop. If another
+ * member leads that group, {@code otherLeader} is a channel to that member's peer port.
  */
 public record AccountChanges(
         EventLoop loop,

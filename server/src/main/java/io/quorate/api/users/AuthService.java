@@ -60,7 +60,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.header = header;
     }
 
-    /** Issues a token. First tries to catch up with group 1, to learn of password changes. */
+    /** Issues a token. First tries to catch up with the metadata group, to see new passwords. */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();

@@ -103,8 +103,8 @@ final class WatchStream implements WatchSink {
         keyspaceId = keyspace;
         epoch = position.epoch();
         // The creation revision lets a client detect that its keyspace was deleted and recreated.
-        // Only keyspaces in group 1 need it. Any other group is deleted with its keyspace, so a
-        // recreated keyspace gets a new group number.
+        // Only keyspaces in the metadata group need this revision. Any other keyspace has a group
+        // of its own, and gets a new group number when it is recreated.
         if (group.failures().group().isFirst()) {
             Optional<Keyspace> named = state.keyspaces().named(request.getContext().getKeyspace());
             keyspaceCreated = named.map(Keyspace::createdRevision).orElse(0L);

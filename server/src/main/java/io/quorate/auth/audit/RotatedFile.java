@@ -62,8 +62,8 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // Remember the inode that the path had before it was opened. If the file was rotated during
-        // the open, the next append sees a different inode and reopens the path.
+        // Remember the file's inode from before the open. If the file was rotated while it was
+        // being opened, the next append sees a different inode and reopens the path.
         identity = before;
         return opened;
     }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * What one call uses of its user's limits. Requests arrive on the event loop and responses on any
- * thread, so it is guarded by the lock of the user's {@code UserUsage}.
+ * How much of its user's limits one call uses. Requests arrive on the event loop and responses on
+ * any thread, so the lock of the user's {@code UserUsage} guards this object.
  */
 public final class CallUsage {
 
@@ -21,7 +21,7 @@ public final class CallUsage {
     private final ServerCall<?, ?> call;
     private final InetSocketAddress connection;
 
-    /** The requests not fully answered, oldest first. Each holds memory until it is. */
+    /** The requests not fully answered, oldest first. Each holds memory while it is listed here. */
     private final Queue<RequestCost> unanswered = new ArrayDeque<>();
 
     /** How many operations of the oldest request in {@code unanswered} already have a response. */

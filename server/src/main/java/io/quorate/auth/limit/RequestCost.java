@@ -6,8 +6,8 @@ import io.quorate.call.memory.CallMeter;
 import io.quorate.v1.PipelineRequest;
 
 /**
- * What a request counts toward the limits of its user. {@code bytes} is its size on the wire, and
- * {@code memoryBytes} the memory that it takes while it waits for its response.
+ * A request's cost, which counts toward its user's limits. {@code bytes} is the request's size on
+ * the wire. {@code memoryBytes} is the memory that the request holds until it is answered.
  */
 public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes) {
 

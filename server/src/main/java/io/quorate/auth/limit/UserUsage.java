@@ -29,7 +29,7 @@ final class UserUsage {
     private long requestBytes;
     private long responseBytes;
 
-    /** Both budgets are node-wide totals in bytes. {@code limits} sets this user's percentage. */
+    /** The budgets are the whole node's, in bytes. {@code limits} gives this user a percentage. */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();
@@ -86,7 +86,7 @@ final class UserUsage {
         bytes.take(count, nowNanos);
     }
 
-    /** Records a connection and returns true, unless it is known or the user has no limit. */
+    /** Adds a connection if it is new and the user has a connection limit. True if it was added. */
     boolean connected(InetSocketAddress connection) {
         return limits.connections() > 0 && connections.add(connection);
     }

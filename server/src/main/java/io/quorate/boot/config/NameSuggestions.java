@@ -12,8 +12,8 @@ final class NameSuggestions {
     private NameSuggestions() {}
 
     /**
-     * A hint for an error message, with the closest known name by edit distance. It is empty if
-     * that distance is more than a third of the name's length.
+     * A hint for an error message, with the closest known name by edit distance. Empty if the
+     * distance is more than 1 and also more than a third of the known name's length.
      */
     static String hint(String unknown, List<String> known) {
         if (unknown.length() > CHARACTERS_MAX) return "";

@@ -374,7 +374,7 @@ enum Setting {
         return Arrays.stream(values()).filter(setting -> setting.key().equals(key)).findFirst();
     }
 
-    /** The names of all settings in one spelling, such as {@link #flag}. */
+    /** The names of all settings, as spelled by the given function, such as {@link #flag}. */
     static List<String> names(Function<Setting, String> spelling) {
         return Arrays.stream(values()).map(spelling).toList();
     }

@@ -52,10 +52,10 @@ final class SettingParsers {
     /** The largest journal segment, in bytes: preallocating it takes about a second. */
     static final long SEGMENT_BYTES_MAX = 1L << 30;
 
-    /** The minimum memory of the store's cache and of its memtables, in bytes. */
+    /** The minimum size in bytes of the store's cache. The memtables have the same minimum. */
     static final long STORE_BYTES_MIN = 4L << 20;
 
-    /** The maximum memory of the store's cache and of its memtables, in bytes. */
+    /** The largest allowed size of the store's cache, and separately of its memtables, in bytes. */
     static final long STORE_BYTES_MAX = 64L << 30;
 
     /** The smallest {@code --journal-tail} (log kept for lagging members), in bytes. */
@@ -64,7 +64,7 @@ final class SettingParsers {
     /** The largest {@code --journal-tail}, in bytes: 1 TiB, the size of a whole disk. */
     static final long TAIL_BYTES_MAX = 1L << 40;
 
-    /** The lowest rate setting, in bytes a second. A slower snapshot would be of no use. */
+    /** The lowest rate setting, in bytes a second. Snapshots sent more slowly would be useless. */
     static final long RATE_MIN = 64L << 10;
 
     /** The highest allowed rate setting, in bytes a second. No network is faster than this. */

@@ -19,9 +19,10 @@ import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
 
 /**
- * The log of {@code kvd}. It is configured in code, because reading an XML file would double the
- * time until the first line. {@code -Dlogback.configurationFile=FILE} replaces this. Only {@code
- * Main} starts it, so an embedded node leaves the logging of its program alone.
+ * Configures the logging of {@code kvd}. This is done in code, because reading an XML file would
+ * double the time until the first log line. {@code -Dlogback.configurationFile=FILE} replaces this
+ * configuration. Only {@code Main} starts this logging, so an embedded node does not change the
+ * host application's logging.
  */
 public final class Logging {
 

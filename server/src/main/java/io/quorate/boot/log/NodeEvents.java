@@ -38,7 +38,10 @@ public final class NodeEvents implements ReplicaObserver {
     private final Consumer<Boolean> leaderKnown;
     private boolean isStalled;
 
-    /** {@code leaderKnown} is told at each leader change of group 1 whether a leader is known. */
+    /**
+     * {@code leaderKnown} is called when the metadata group's leader changes. Its argument says
+     * whether this node now knows a leader.
+     */
     public NodeEvents(
             GroupId group,
             EngineKind engine,

@@ -122,7 +122,10 @@ final class BackupReader implements AutoCloseable {
         return first;
     }
 
-    /** Checks that the backup has a section for each group and ring listed in group 1, in order. */
+    /**
+     * Checks that the backup has one section for each consensus group and quorum keyspace that the
+     * metadata group lists, in the same order.
+     */
     void requireAllGroups(List<KeyspaceLocation> locations) throws InvalidBackupException {
         List<Integer> otherGroups = frame.otherGroups();
         for (KeyspaceLocation location : locations) {

@@ -186,8 +186,9 @@ public final class SoleSurvivor {
     }
 
     /**
-     * Whether a standby site was promoted to primary without this node. If so, this node's recovery
-     * must not lock out the promoted members, nor choose a higher epoch than theirs.
+     * Whether a standby site was promoted to primary, and this node is not among the promoted
+     * members. If so, this node's recovery must not lock those members out, nor choose a higher
+     * epoch than theirs.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();

@@ -1,6 +1,6 @@
 /**
- * Disaster recovery, and the other work that comes before a node runs. It must not know the running
- * node.
+ * Disaster recovery, and other work that is done before a node starts. This package must not depend
+ * on the running node.
  *
  * <p>{@code BackupRestorer} implements {@code --restore-from}, {@code SoleSurvivor} implements
  * {@code --sole-survivor}, and {@code ClusterIdResolver} finds the node's cluster id.

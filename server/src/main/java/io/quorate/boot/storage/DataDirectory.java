@@ -92,11 +92,11 @@ public record DataDirectory(
 
     /**
      * Creates a node's directory with initial content. The directory must be empty or missing. If
-     * writing the content fails, it is empty again.
+     * writing the content fails, the directory is left empty.
      *
      * @param restoreId the id of the backup that the content comes from
-     * @throws DataDirectoryException if it already holds a node's data, or this node must not use
-     *     it
+     * @throws DataDirectoryException if the directory already holds a node's data, or this node
+     *     must not use the directory
      * @throws IOException if writing the content fails
      */
     public static void createWithContent(
@@ -168,8 +168,8 @@ public record DataDirectory(
     }
 
     /**
-     * Makes the directory accessible to its owner alone. Returns a warning if it was open to
-     * others. Throws if the permissions cannot be changed and every user can write to the
+     * Makes the directory accessible only to its owner. Returns a warning if the directory was open
+     * to others. Throws if the permissions cannot be changed and every user can write to the
      * directory.
      */
     private static Optional<String> restrictToOwner(Path path) throws IOException {

@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 /**
  * Locks a data directory against other nodes, with two locks. A file lock excludes other processes.
  * But a process loses a file lock when it closes any descriptor of the file. So a second node in
- * this JVM must not even open that file. A lock on the directory itself stops such a node before it
- * does. This works because the JVM refuses overlapping locks, even across class loaders.
+ * this JVM must not even open the lock file. The second lock, on the directory itself, stops that
+ * node first: the JVM refuses overlapping locks, even across class loaders.
  */
 record DirectoryLock(FileChannel directory, FileChannel file) implements Closeable {
 

@@ -56,7 +56,7 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The file descriptors allow new groups only up to this many stores, one store per group. */
+    /** The most stores (one per group) that the file descriptors allow when creating a group. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
@@ -71,7 +71,7 @@ public record FileDescriptorBudget(long limit) {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);
     }
 
-    /** The most file descriptors that stores may use. At this limit, few remain for clients. */
+    /** The most file descriptors for stores. If stores use them all, few remain for clients. */
     private long storeFilesMax() {
         return limit - RESERVED - httpConnections() - 4 * SHARE_MIN;
     }

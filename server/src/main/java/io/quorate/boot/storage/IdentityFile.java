@@ -37,7 +37,10 @@ public record IdentityFile(
     /** The original data directory format, with a single Raft group. Every release can read it. */
     private static final int FIRST_FORMAT = 1;
 
-    /** The data directory format for Paxos, multiple groups or zones. Older releases refuse it. */
+    /**
+     * The data directory format needed for Paxos, multiple groups or zones. Releases that lack
+     * these features refuse this format.
+     */
     static final int FORMAT_WITH_GROUPS = 2;
 
     /** The newest format that this release reads. */
@@ -45,7 +48,7 @@ public record IdentityFile(
 
     static final String FILE = "identity";
 
-    /** The lock for raising the file's format number, which two threads may do at once. */
+    /** Held while raising the file's format number, because two threads may try that at once. */
     private static final Object WRITING = new Object();
 
     private static final Pattern FORMAT_LINE =
@@ -83,9 +86,9 @@ public record IdentityFile(
     }
 
     /**
-     * The data directory's format number for a cluster version. Each cluster version after {@code
-     * WITH_SITES} gets a higher number, so that an older release refuses data that it cannot
-     * decode.
+     * The data directory's format number for a cluster version. After the version {@code
+     * WITH_SITES}, each cluster version has its own, higher format number. That makes an older
+     * release refuse data that it cannot decode.
      */
     static int formatOf(int clusterVersion) {
         return clusterVersion <= ClusterVersion.WITH_SITES

@@ -47,7 +47,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
     }
 
-    /** An embedded node's budget: the JVM's memory limits, capped at those that kvd starts with. */
+    /** An embedded node's budget: the JVM's memory limits, but at most kvd's default limits. */
     public static MemoryBudget ofEmbeddedNode() {
         MemoryBudget all = ofProcess();
         return new MemoryBudget(
@@ -111,7 +111,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return fullBytes * usable / (FULL_HEAP_BYTES - RUNTIME_BYTES);
     }
 
-    /** The worst-case heap usage, with all budgets full. {@code groups} includes group 1. */
+    /** The heap usage with all budgets full. {@code groups} includes the metadata group. */
     long heapBytes(int groups, int rings) {
         long caches =
                 latestCacheBytes() * 17L / 16 // with its index
@@ -128,7 +128,10 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 + BudgetShare.heldMax(ofRings, rings);
     }
 
-    /** How many groups and rings fit into the heap, in any mix. At least 1, for group 1. */
+    /**
+     * How many consensus groups and quorum keyspaces fit into the heap, in any mix. At least 1, for
+     * the metadata group.
+     */
     int storesInHeap() {
         int stores = 1;
         while (stores <= Directory.LOCATIONS_MAX && fitHeap(stores + 1)) stores++;

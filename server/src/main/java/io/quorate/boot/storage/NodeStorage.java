@@ -116,8 +116,8 @@ public record NodeStorage(
     }
 
     /**
-     * A source of the groups' logs at startup, for a node whose standby site is promoted to
-     * primary. It applies the promotion plan to each consensus group's log before reading that log.
+     * Supplies the groups' logs at startup, after this node's standby site was promoted to primary.
+     * Each consensus group's log is first changed as the promotion plan requires, and then read.
      */
     private static GroupStorage.LogSource promoted(
             PromotionPlan plan, KvdConfig config, RosterFile roster, Journal journal) {
@@ -135,8 +135,8 @@ public record NodeStorage(
 
     /**
      * Which journal must exist at startup. If the data directory records a journal id, the journal
-     * must have that id. Otherwise any journal will do. The journal may then even be missing, if
-     * the node has never met a peer and never hosted a second group.
+     * must have that id. If no id is recorded, any journal will do. The journal may be missing only
+     * if no id is recorded, and the node has never met a peer or hosted a second group.
      */
     private static ExpectedJournal expectedJournal(
             Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {

@@ -38,7 +38,7 @@ public record RosterFile(Directory directory, long epoch) {
         return directory.firstEpoch(route, epoch);
     }
 
-    /** The directory that holds the state of a group other than group 1. */
+    /** The directory that holds a group's state. Not for the metadata group (group 1). */
     public static Path statePath(Path dataDir, GroupId group) {
         return dataDir.resolve(GROUPS).resolve(Integer.toString(group.value()));
     }
@@ -52,7 +52,10 @@ public record RosterFile(Directory directory, long epoch) {
         FileStateDisk.open(dataDir.resolve(GROUPS));
     }
 
-    /** Reads the file. Throws if it is corrupt, or if the disk has a group newer than the file. */
+    /**
+     * Reads the roster file. Throws if the file is corrupt, or if the disk holds a group that was
+     * created after the file was written.
+     */
     static RosterFile read(Path dataDir) throws IOException {
         RosterFile roster =
                 ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir))

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Charges the memory of one call to the budgets. A request is charged from its first byte on. If
- * there is no memory for more, the call's service is told, once, to end the call.
+ * Charges the memory of one call to the memory budgets, starting with a request's first byte. If
+ * the request budget runs out, the meter tells the call's service, once, to end the call.
  */
 public final class CallMeter extends ServerStreamTracer {
 

@@ -67,8 +67,8 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
                         .toList();
         if (unrequestedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
-        // Check again two event loop tasks later. In the first task the services refuse the
-        // streams, and in the second gRPC sends the refusals and frees the buffers.
+        // Check the buffers again after two event loop tasks. In the first task, the services
+        // refuse the streams. In the second, gRPC sends the refusals and frees the buffers.
         loop.execute(() -> loop.execute(() -> resetIfOverrun(ahead)));
     }
 

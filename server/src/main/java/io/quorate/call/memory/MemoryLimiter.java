@@ -71,8 +71,8 @@ public final class MemoryLimiter implements ServerInterceptor {
         private boolean isClosed;
 
         /**
-         * The response of a unary call, held here until the call is closed. If it were sent at
-         * once, gRPC would buffer it until then, and leak the buffer if the client cancels first.
+         * The response of a unary call, held here until the call is closed. gRPC would buffer an
+         * early response until the close anyway, and would leak that buffer if the client cancels.
          */
         private Optional<A> unaryResponse = Optional.empty();
 

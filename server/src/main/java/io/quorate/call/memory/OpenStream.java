@@ -12,7 +12,7 @@ import io.quorate.transport.ConnectionTracker;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A gRPC call's HTTP/2 stream, whose buffered bytes gRPC hides. Used on the event loop. */
+/** A gRPC call's HTTP/2 stream. Exposes the buffered bytes, which gRPC hides. Event loop only. */
 record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Http2Stream stream) {
 
     static List<OpenStream> allOf(ConnectionTracker connections) {

@@ -30,7 +30,7 @@ public final class RequestBudget {
     }
 
     /**
-     * Charges a parsed request's memory, all or nothing. The total may exceed the budget by half.
+     * Charges a parsed request's memory, all or nothing. The total may reach 1.5 times the budget.
      * This margin lets the largest valid batch fit when nothing else is charged.
      */
     boolean tryAcquireWhole(long bytes) {

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the memory of responses that clients have not read yet, and so applies backpressure. It
- * keeps a running total of the bytes sent. Only when that reaches the limit does it measure how
- * much the connections still buffer. A caller that finds the budget used up waits in a queue, or
- * refuses its call. Safe to share between threads.
+ * Limits the memory of responses that clients have not read yet, and so applies backpressure. This
+ * class keeps a running total of the bytes sent. Only when the total reaches the limit does it
+ * measure how much the connections still buffer. If the budget is used up, the calling code either
+ * waits in a queue or refuses the client's call. Safe to share between threads.
  */
 public final class ResponseBudget {
 

@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
  */
 public final class UnauthenticatedLimiter implements ServerInterceptor {
 
-    /** Verifies a credential that this node has not seen. It may finish at once. */
+    /** Verifies a credential that is new to this node. May call {@code then} before returning. */
     public interface Verifier {
         void verify(ServerCall<?, ?> call, Metadata headers, Runnable then);
     }
@@ -46,7 +46,7 @@ public final class UnauthenticatedLimiter implements ServerInterceptor {
         return next.startCall(paused, headers);
     }
 
-    /** A call that reads no request until authentication has decided which budget to charge. */
+    /** A call whose requests stay unread until authentication picks the memory budget to charge. */
     private static final class PausedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private boolean isPaused = true;

@@ -49,7 +49,10 @@ public sealed interface AccountChange {
     /** Stores the public key that verifies a member's tokens. Creates no new revision. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /** Whether this change enables authentication. While that is off, other changes are refused. */
+    /**
+     * Whether this change enables authentication. While authentication is off, all other changes
+     * are refused.
+     */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

@@ -36,8 +36,8 @@ public final class AccountEditor {
     public static final int GRANTS_PER_ROLE_MAX = 128;
 
     /**
-     * The most token signing keys that are kept. Each start of a member adds at most one. Tokens
-     * expire after an hour, so the keys of earlier runs are soon useless.
+     * The most token signing keys that are kept. A member adds at most one key each time it starts.
+     * Tokens expire after an hour, so a member's keys from before its restart are soon useless.
      */
     static final int SIGNING_KEYS_MAX = 128;
 
@@ -66,8 +66,8 @@ public final class AccountEditor {
     }
 
     /**
-     * Allows deleting the user root, or revoking its role, while anonymous has the role root. In
-     * that state, etcd clients see authentication as disabled.
+     * Allows deleting the user "root", or revoking its role, but only if the user "anonymous" has
+     * the role "root". In that state, etcd clients see authentication as disabled.
      */
     public void allowRemovalOfRoot() {
         mayRemoveRoot = before.hasRoleRoot(User.ANONYMOUS);

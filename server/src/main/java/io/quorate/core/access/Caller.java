@@ -7,8 +7,8 @@ import io.quorate.core.store.RowWriter;
  * The user on whose behalf a request is made.
  *
  * @param user the user's number, which is never reused
- * @param generation the user's generation (a counter that grows when a credential is revoked) when
- *     its credential was checked
+ * @param generation the user's revocation counter at the time the request's credential was checked.
+ *     The counter grows whenever one of the user's credentials is revoked
  */
 public record Caller(long user, long generation) {
 

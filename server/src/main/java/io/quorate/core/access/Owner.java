@@ -20,7 +20,7 @@ public record Owner(long user, boolean isRoot) {
         return new Owner(caller.user(), privileges.isPresent() && privileges.get().has(Right.ROOT));
     }
 
-    /** Whether this caller may see the leases and exactly-once clients of the given user. */
+    /** Whether this caller may see a given user's leases and exactly-once registrations. */
     public boolean sees(long itsUser) {
         return isRoot || itsUser == 0 || itsUser == user;
     }

@@ -130,7 +130,10 @@ public final class Privileges {
                 : covers(Right.LOCK, keyspace, key);
     }
 
-    /** Whether this user is the named one or has root rights. Only then may it set the password. */
+    /**
+     * Whether this user is the named user or has root rights. Only then may this user set the named
+     * user's password.
+     */
     public boolean isRootOr(String name) {
         return has(Right.ROOT) || (name.equals(user.name()) && !user.caller().isAnonymous());
     }

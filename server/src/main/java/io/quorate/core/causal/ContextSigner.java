@@ -11,10 +11,10 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Signs the causal contexts that are given to clients, and verifies those that they send back. A
- * forged context, or one of another key or keyspace, would let a write replace values that its
- * client never read. The signature is the first half of an HMAC-SHA-256 (RFC 2104) of the row's key
- * and the context's write ids. Not thread-safe.
+ * Signs the causal contexts that are given to clients, and verifies those that clients send back.
+ * With a forged context, or a context from another key or keyspace, a write could replace values
+ * that the client never read. The signature is the first half of an HMAC-SHA-256 (RFC 2104) of the
+ * row's key and the context's write ids. Not thread-safe.
  */
 public final class ContextSigner {
 

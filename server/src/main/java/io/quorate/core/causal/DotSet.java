@@ -26,14 +26,14 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this range ends at the last write id a replica can issue until it restarts. */
+        /** Whether this range ends at the last write id of an incarnation (restart number). */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
         /**
-         * The tail of this range: the write ids with the same replica and incarnation (restart
-         * number) as the last one.
+         * The tail of this range: the write ids that share their replica and incarnation (restart
+         * number) with the range's last id.
          */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
@@ -56,10 +56,10 @@ public final class DotSet {
     }
 
     /**
-     * The union of the given runs. The list may be empty, and its runs may overlap or be unsorted.
+     * The union of the given ranges of write ids. The list may be empty or unsorted, and the ranges
+     * may overlap.
      *
-     * @throws IllegalArgumentException if a run ends before it starts, or is outside the range of
-     *     dots
+     * @throws IllegalArgumentException if a range ends before it starts, or includes invalid ids
      */
     public static DotSet of(List<Run> runs) {
         if (runs.isEmpty()) return NONE;

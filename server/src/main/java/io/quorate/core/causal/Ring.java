@@ -66,8 +66,8 @@ public record Ring(
     public record Seat(NodeId node, Stage stage) {}
 
     /**
-     * The settings and replicas that the ring will have after a change of its quorums or replicas.
-     * If one of these replicas is removed from the cluster, another member replaces it.
+     * The settings and replicas that the ring will have once its current change is complete. If one
+     * of these replicas is removed from the cluster, another member replaces that replica.
      */
     public record Target(RingSettings settings, List<NodeId> replicas) {
 
@@ -199,9 +199,9 @@ public record Ring(
     }
 
     /**
-     * An empty replica set to replace this one after all its replicas are lost. It is created even
-     * if there are fewer members than the replication factor. It signs causal contexts with a new
-     * secret, so it rejects the old ones.
+     * An empty replica set to replace this one after all replicas are lost. The new set is created
+     * even if there are fewer members than the replication factor. It signs causal contexts with a
+     * new secret, so contexts from the old set are rejected.
      */
     public Ring successor(long epoch, Collection<NodeId> members, Zones zones) {
         RingSettings goal = target.map(Target::settings).orElse(settings);
@@ -212,8 +212,8 @@ public record Ring(
     }
 
     /**
-     * Derives a new signing secret by adding a number to this ring's secret. The first 8 bytes stay
-     * the same, because they are the random seed for replica placement.
+     * Derives a new signing secret by adding a number to this ring's secret. The secret's first 8
+     * bytes are left unchanged, because they are also the random seed for replica placement.
      */
     private Bytes secretPlus(long number) {
         byte[] other = secret.toArray();
@@ -227,8 +227,8 @@ public record Ring(
     }
 
     /**
-     * Whether this replica set has finished adding and removing replicas to match the given voters
-     * of the cluster.
+     * Whether this replica set has caught up with a membership change: no replica remains to be
+     * added or removed. {@code members} are the cluster's voters.
      */
     public boolean hasFollowed(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members)
@@ -237,8 +237,8 @@ public record Ring(
     }
 
     /**
-     * Whether the replica set is stable: it needs no change if the cluster's voters are {@code
-     * members}, and no replica is joining or leaving.
+     * Whether the replica set is stable, given that the cluster's voters are {@code members}.
+     * Stable means that the set needs no change, and no replica is joining or leaving.
      */
     public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
@@ -256,8 +256,8 @@ public record Ring(
 
     /**
      * How many replicas must be up to guarantee both the read and the write quorum. A replica that
-     * is being added or retired counts toward W but not toward R, so reads need R plus the number
-     * of such replicas.
+     * is being added or retired counts toward W but not toward R. So the result is W, or R plus the
+     * number of such replicas, whichever is larger.
      */
     public int replicasNeeded() {
         return Math.max(settings.r() + replicas().size() - readers().size(), settings.w());

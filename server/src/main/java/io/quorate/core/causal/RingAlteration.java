@@ -46,7 +46,7 @@ public final class RingAlteration {
         return next(ring, first, seats, Optional.of(target));
     }
 
-    /** Whether R and W can change in a single step. Such a change works with a replica down. */
+    /** Whether R and W can change in a single step, which works even while a replica is down. */
     private static boolean needsNoSteps(Ring ring, RingSettings now, RingSettings goal) {
         boolean meetsBothWays =
                 ring.target().isEmpty()

@@ -24,8 +24,8 @@ public sealed interface RingChange {
 
     /**
      * Starts the next step of a multi-step change of the ring's quorums or replicas. It is proposed
-     * once every replica has both ring version {@code version} and all writes made under earlier
-     * ring versions. Exists since cluster version 7.
+     * once every replica knows ring version {@code version} and has all writes made under earlier
+     * ring versions. This command exists since cluster version 7.
      */
     record Advance(long version) implements RingChange {}
 }

@@ -42,7 +42,7 @@ public final class ClockOffsets {
     /** The latest accepted time, about the year 11,000, so that sums cannot overflow. */
     private static final long WALL_MICROS_MAX = 1L << 58;
 
-    /** A peer's wall clock, read between the sending of a request and its response. */
+    /** A peer's wall clock time, read at some moment between a request and its response. */
     private record Sample(long sentNanos, long receivedNanos, long wallMicros) {
 
         /** Estimates the peer's time now. The extra 2 microseconds cover rounding errors. */

@@ -8,8 +8,8 @@ package io.quorate.core.clock;
  *     members' clocks; may go backward
  * @param earliestMillis a lower bound: a time that a majority of the clocks have certainly reached;
  *     0 if unknown
- * @param latestMillis an upper bound: normally {@code correctedMillis}. If the highest estimate of
- *     the median is much later, that estimate is used
+ * @param latestMillis an upper bound: normally {@code correctedMillis}. The median of the clocks is
+ *     known only as a range. If that range ends much later, its end is used instead
  */
 public record ClockReading(
         long wallMillis, long correctedMillis, long earliestMillis, long latestMillis) {

@@ -88,7 +88,7 @@ final class AccountLimits {
         if (!grant.endOrEmpty().isEmpty() && grant.start().compareTo(grant.endOrEmpty()) >= 0) {
             return Optional.of("the range is empty, because its end is not after its start");
         }
-        // The end may be one byte longer than a key, so that a range can cover the longest key.
+        // The exclusive end may exceed the key size limit by one byte, to cover the longest key.
         return grant.endOrEmpty().size() > Limits.KEY_BYTES_MAX + 1
                 ? Limits.whyInvalidBound(grant.endOrEmpty())
                 : Limits.whyInvalidBound(grant.start());

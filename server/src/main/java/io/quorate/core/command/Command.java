@@ -38,9 +38,9 @@ public sealed interface Command {
      * Stores a value under a key.
      *
      * @param lease the lease to attach the key to; 0 for none
-     * @param ttlNanos the key's time to live by the group's replicated clock, or 0 for no limit.
-     *     Another put restarts the time. The state machine implements it with a private lease for
-     *     the key
+     * @param ttlNanos the key's time to live (TTL) by the group's replicated clock, or 0 for no
+     *     limit. Another put restarts the TTL. The state machine implements a TTL as a private
+     *     lease for the key
      */
     record Put(int keyspace, Bytes key, Bytes value, long lease, long ttlNanos, Previous previous)
             implements Change {
@@ -90,7 +90,7 @@ public sealed interface Command {
     record MultiTxn(List<TxnPart> parts) implements Write {
 
         /**
-         * The groups other than that of {@code part} in which this transaction writes. Empty if
+         * The groups in which this transaction writes, except the group of {@code part}. Empty if
          * {@code part} only reads. Used to check that a backup has either all of the transaction's
          * writes or none.
          */
@@ -126,8 +126,8 @@ public sealed interface Command {
     record Finish(TxnId id) implements TxnStep {}
 
     /**
-     * Removes a transaction at its coordinator, once it is aborted or all groups have finished it.
-     * {@code response} is cached for retries by an exactly-once client.
+     * Removes a transaction's record at the coordinator, once the transaction is aborted or all
+     * groups have finished it. {@code response} is cached for an exactly-once client's retries.
      */
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
@@ -172,9 +172,9 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Grants a lease. When it ends, the keys attached to it are removed.
+     * Grants a lease. When the lease ends, the keys attached to it are removed.
      *
-     * @param lease the lease's id; 0 to use the index of this entry
+     * @param lease the lease's id; 0 to derive an id from this entry's log index
      * @param ttlNanos the lease's time to live, by the group's replicated clock; at least 1
      */
     record GrantLease(long lease, long ttlNanos) implements Command {}

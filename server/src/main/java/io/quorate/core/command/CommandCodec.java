@@ -76,7 +76,7 @@ public final class CommandCodec {
     /** A flag of a registration: the client's writes take effect in the order of arrival. */
     private static final int UNORDERED = 1;
 
-    /** Bit flags that say which limits an encoded command to alter a keyspace contains. */
+    /** Bit flags of the command that alters a keyspace. They say which limits the command sets. */
     private static final int KEYS_MAX = 1;
 
     private static final int BYTES_MAX = 2;
@@ -395,8 +395,8 @@ public final class CommandCodec {
     }
 
     /**
-     * Whether an encoded command is a {@link Command.CompareDigests}. Such a command ends its
-     * batch, because the state hash right after it is needed.
+     * Whether an encoded command is a {@link Command.CompareDigests}. Such a command must be the
+     * last in its batch, because the comparison needs the state's hash right after that command.
      */
     public static boolean comparesDigests(Bytes command) {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;

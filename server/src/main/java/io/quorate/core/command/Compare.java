@@ -73,7 +73,7 @@ public record Compare(Keys keys, Test test) {
         record Value(Relation relation, Bytes operand) implements Test {}
     }
 
-    /** Whether the test holds for a version. An empty one stands for an absent key. */
+    /** Whether the test holds for a key's version. {@code found} is empty if the key is absent. */
     public boolean holds(Optional<Version> found) {
         return switch (test) {
             case Test.Number(Field field, Relation relation, long operand) ->

@@ -19,10 +19,10 @@ public record DigestReport(NodeId node, Weight weight, Result result) {
         record Computed(long revision, Digest digest) implements Result {}
 
         /**
-         * The member has found rows that differ from what it wrote.
+         * The member has found stored rows that differ from the rows it wrote.
          *
-         * @param expected the digest that the member's state should have. The member updates this
-         *     digest as it applies entries. Log entries include it only since {@link
+         * @param expected the digest that the state would have without the corruption, which the
+         *     member updates as it applies entries. The log stores this field only since {@link
          *     ClusterVersion} 2
          */
         record Corrupt(Optional<Computed> expected) implements Result {

@@ -9,7 +9,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 import java.util.Optional;
 
-/** All members' state hashes at one log index. The index is 0 until they are first compared. */
+/** All members' state hashes at one log index. The index is 0 before the first comparison. */
 public record DigestReports(long index, List<DigestReport> all) {
 
     public static final DigestReports NONE = new DigestReports(0, List.of());

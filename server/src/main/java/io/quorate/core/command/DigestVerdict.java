@@ -97,8 +97,8 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Whether a majority of voters report the same digest. A voter with corrupt rows still counts,
-     * with the digest that it computed while applying entries.
+     * Whether a majority of voters report the same digest. A voter that found corrupt rows counts
+     * too. For that voter, this uses the digest that it computed while applying entries.
      */
     private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()

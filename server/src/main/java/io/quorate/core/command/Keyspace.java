@@ -23,7 +23,7 @@ public record Keyspace(
         Usage usage,
         Stage stage) {
 
-    /** How the members replicate a keyspace. It is stored by ordinal, so keep the order. */
+    /** How the members replicate a keyspace. Never reorder: constants are stored by ordinal. */
     public enum Replication {
         /** Replicated through a consensus log, in the same order on all members. */
         CONSENSUS,
@@ -31,7 +31,7 @@ public record Keyspace(
         QUORUM
     }
 
-    /** Whether a keyspace exists for clients. It is stored by ordinal, so keep the order. */
+    /** Whether a keyspace exists for clients. Never reorder: constants are stored by ordinal. */
     public enum Stage {
         /** Clients can read and write its keys. */
         LIVE,

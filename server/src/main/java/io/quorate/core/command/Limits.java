@@ -57,7 +57,7 @@ public final class Limits {
     /** How many groups a transaction may have parts in. */
     public static final int TXN_GROUPS_MAX = 16;
 
-    /** The most keys that one log entry's ranges may read. A new limit makes replicas diverge. */
+    /** The most keys a log entry's ranges may read. Changing this would make replicas diverge. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
@@ -79,9 +79,9 @@ public final class Limits {
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
 
     /**
-     * How many bytes of keys one log entry may delete, from cluster version 2 on. Deleting a key
-     * puts it in up to four rows of the store's write batch. Changing the limit would make replicas
-     * of different releases diverge.
+     * How many bytes of keys one log entry may delete, from cluster version 2 on. Each deleted key
+     * is copied into up to four rows of the store's write batch. Changing the limit would make
+     * replicas of different releases diverge.
      */
     public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
 
@@ -118,15 +118,16 @@ public final class Limits {
     public static final int LEASES_MAX = 100_000;
 
     /**
-     * How many leases, and how many registered clients, are allowed beyond the normal limits. Only
-     * users who own few of them may use this reserve. Changing it would make replicas diverge.
+     * How many leases, and how many registered clients, are allowed beyond the normal limits. This
+     * reserve is only for users who own few leases or clients so far. Changing this number would
+     * make replicas diverge.
      */
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
      * The highest revision that {@code SkipRevisions} may jump to. A restore or failover raises the
-     * revision by more than this limit. So no revision is reused, even if the backup was taken
-     * before a jump. Changing the limit would make replicas diverge.
+     * revision by more than this limit. So no revision is reused, even if the restored backup is
+     * older than such a jump. Changing the limit would make replicas diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 

@@ -92,7 +92,7 @@ final class OperationCodec {
         return ttlPuts(txn) > 0;
     }
 
-    /** An upper bound on how many puts with a TTL the operation runs, whatever its branches. */
+    /** The most puts with a TTL that the operation can run, whichever branches it takes. */
     static int ttlPuts(Operation operation) {
         return switch (operation) {
             case Command.Put put -> put.ttlNanos() == 0 ? 0 : 1;

@@ -47,7 +47,7 @@ public sealed interface Outcome {
 
     /**
      * A transaction was executed. {@code results} has one outcome for each operation of the branch
-     * that ran. If the transaction changed nothing, {@code revision} is the one before it.
+     * that ran. A transaction that changed nothing reports the existing {@code revision}.
      */
     record Txn(long revision, Branch branch, List<Outcome> results) implements Outcome {}
 

@@ -10,7 +10,7 @@ public sealed interface Rejection {
     /** The command's ranges hold more than the {@code max} keys that one log entry may read. */
     record TooManyKeys(int max) implements Rejection {}
 
-    /** The command replaces, removes or reads over {@code max} bytes, the limit per log entry. */
+    /** The command replaces, removes or reads more than {@code max} bytes, the per-entry limit. */
     record TooManyBytes(int max) implements Rejection {}
 
     /** The revision is already compacted. {@code floor} is the first one that can be read. */

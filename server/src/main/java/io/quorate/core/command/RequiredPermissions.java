@@ -60,9 +60,9 @@ public final class RequiredPermissions {
     }
 
     /**
-     * Whether members may propose this kind of command themselves, without a user. A command of
-     * another kind can lack a user too: a member may have accepted it before learning that
-     * authentication was enabled. Such a command runs as the anonymous user.
+     * Whether members may propose this kind of command themselves, without a user. Other kinds of
+     * commands may also lack a user, if a member accepted them before it learned that
+     * authentication was enabled. Those commands run as the anonymous user.
      */
     public static boolean isOfMembers(Command command) {
         return switch (command) {

@@ -47,7 +47,7 @@ public record Selection(
         }
     }
 
-    /** The property by which keys are sorted. The log stores ordinals, so keep the order. */
+    /** The property to sort keys by. The log stores ordinals, so never reorder these constants. */
     public enum SortBy {
         KEY(Comparator.comparing(KeyVersion::key)),
         VERSION(Comparator.comparingLong(found -> found.version().version())),

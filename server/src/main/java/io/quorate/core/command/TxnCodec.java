@@ -8,7 +8,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes the commands of cross-group transactions, and each group's stored part of them. */
+/** Encodes the commands of cross-group transactions, and the parts that the groups store. */
 public final class TxnCodec {
 
     static final int MULTI_TXN = 45;

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Validates a transaction before it is proposed. Besides size limits there is one rule: a key that
- * an operation puts must not be put or deleted by another that can run with it. Otherwise the
+ * Validates a transaction before it is proposed. Besides size limits there is one rule: if two
+ * operations can both run, and one puts a key, the other must not put or delete that key. The
  * result would depend on their order, which clients cannot see within one revision.
  */
 final class TxnLimits {
@@ -46,8 +46,8 @@ final class TxnLimits {
 
     /**
      * Why a transaction cannot be one group's part of a two-phase commit; empty if it can. Puts
-     * with leases are banned: a lease could expire after the group's yes vote, which must stay
-     * valid.
+     * with leases are banned: a group that has voted yes must stay able to commit, but a lease
+     * could expire after the vote.
      */
     private static Optional<String> whyNoPart(Command.Txn txn) {
         if (!txn.failure().isEmpty())

@@ -29,8 +29,8 @@ public record Directory(
         long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
 
     /**
-     * The limit on consensus groups and quorum keyspaces together. This many fit within the default
-     * limits on memory and open files.
+     * The most consensus groups and quorum keyspaces in total, not counting the metadata group. A
+     * node can host that many within the default limits on memory and open files.
      */
     public static final int LOCATIONS_MAX = 100;
 
@@ -131,8 +131,9 @@ public record Directory(
     }
 
     /**
-     * The epoch in which a group was created. Members that join later must start the group in that
-     * epoch too. The epoch is a number that rises at each restore or disaster failover.
+     * The epoch in which a group was created. An epoch is a number that rises at each restore or
+     * disaster failover. A member that joins later must start its replica of the group in the
+     * returned epoch.
      *
      * @param epoch the metadata group's epoch when this directory was read
      */

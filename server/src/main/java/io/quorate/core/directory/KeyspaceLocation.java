@@ -62,7 +62,10 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return List.copyOf(hosts);
     }
 
-    /** A new replica set without the nodes demoted to learners; empty if unneeded or impossible. */
+    /**
+     * A target replica set that replaces the replicas on nodes demoted to learners. Empty if there
+     * are no such replicas, or they cannot be replaced now.
+     */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))
                 || ring.target().isPresent()

@@ -71,9 +71,9 @@ public final class MembershipSync {
     }
 
     /**
-     * Whether a node should vote in the group. A new node should not while it is still catching up
-     * in the metadata group. Otherwise this group could lose its majority if the new node failed
-     * and the operator canceled its addition.
+     * Whether a node should be a voter in the group. A new node is not, while it is still catching
+     * up in the metadata group. If such a node voted here, then failed, and the operator canceled
+     * its addition, this group could lose its majority.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());

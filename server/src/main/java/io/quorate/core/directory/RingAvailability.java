@@ -90,8 +90,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
 
     /**
      * How many replicas will serve after the replica set has changed to {@code next}. New replicas
-     * count only if they can join. For that, all replicas of {@code next} must be up. If no replica
-     * serves now, the leaving replicas must be up too.
+     * count only if they can join, which requires all replicas of {@code next} to be up. If no
+     * replica serves now, joining also requires the leaving replicas to be up.
      */
     private int servingInTheEnd(Ring next, Set<NodeId> present) {
         boolean canJoin =
@@ -108,12 +108,12 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
 
     /**
      * The replicas whose removal may lose acknowledged writes: those that are leaving and down.
-     * Empty if, without them, fewer than W copies of the data would be missing. A replica that was
-     * removed earlier counts as a missing copy until its replacement has joined.
+     * Empty if fewer than W copies of the data would be missing after their removal. A replica that
+     * was removed earlier counts as a missing copy until its replacement has joined.
      *
-     * <p>Also empty if all remaining replicas are known to lack the data. The removal then waits
-     * for the leaving replicas to return, so it loses nothing. A remaining replica that is down or
-     * out of space is not known to lack the data.
+     * <p>Also empty if all remaining replicas are known to lack the data. In that case the removal
+     * waits for the leaving replicas to come back up, so no write is lost. A remaining replica that
+     * is down or out of space may have the data.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

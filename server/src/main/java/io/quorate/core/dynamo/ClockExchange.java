@@ -42,9 +42,9 @@ final class ClockExchange {
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For each peer, how many one-second ticks it has left this node's version vector reports
-     * unanswered. A pause of this process counts as one tick, however long it is. While a new
-     * replica set is not on disk yet, this node sends no reports and counts no ticks.
+     * For each peer, the number of one-second ticks in which the peer has not answered this node's
+     * version vector reports. A pause of this process, however long, counts as one tick. While a
+     * new replica set is not on disk yet, this node sends no reports and counts no ticks.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 
@@ -90,9 +90,10 @@ final class ClockExchange {
     }
 
     /**
-     * Sends this replica's version vector to each peer that may have a different one.
+     * Sends this replica's version vector to each peer whose own vector may differ from it.
      *
-     * @param witnesses further members to send it to, because a background task needs their answer
+     * @param witnesses members that get the vector in any case, because a background task needs
+     *     their replies
      */
     void tick(List<NodeId> witnesses) {
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;

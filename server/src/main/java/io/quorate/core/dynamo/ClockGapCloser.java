@@ -11,15 +11,15 @@ import java.util.stream.Stream;
 
 /**
  * Keeps this replica's version vector small. Each restart or removal of a replica leaves a gap of
- * write ids that were never used, and this class marks those ids as seen. If a real write had such
- * an id, it would be mistaken for a deleted one. So a gap is closed only after every member has
- * reported, for several seconds in a row, that it has no write in the gap.
+ * write ids that were never used. This class closes a gap by marking its ids as seen. A real write
+ * with an id in a closed gap would be mistaken for a deleted write. So a gap is closed only after
+ * every member has reported, for several seconds in a row, that it has no write in the gap.
  */
 final class ClockGapCloser {
 
     /**
-     * For how many seconds in a row all members must report no write in a gap of write ids, before
-     * those ids are marked as seen. This is longer than any write can stay in flight in a request.
+     * A gap of write ids is marked as seen once all members have reported no write in the gap for
+     * this many seconds in a row. That is longer than any write can stay in flight in a request.
      */
     private static final int QUIET_TICKS = 6;
 

@@ -47,11 +47,11 @@ final class Counters {
     }
 
     /**
-     * Selects the counter subtotals that an increment absorbs into its own, to keep the row small.
-     * Returns them as write ids. They include the subtotals that this replica wrote before its
-     * restart, and those of removed replicas. Each is absorbed only once all its writes have
-     * arrived. So that nothing is counted twice, only one replica absorbs the subtotals of removed
-     * replicas: the first remaining one in the replica set.
+     * Selects the counter subtotals that an increment absorbs, to keep the row small. Returns their
+     * write ids. An increment also absorbs the subtotals that this replica wrote before its
+     * restart, and the subtotals of removed replicas, but only once all their writes have arrived.
+     * Only the first remaining replica in the replica set absorbs the subtotals of removed
+     * replicas, so that nothing is counted twice.
      *
      * @param seen the version vector of the increment's coordinator
      */

@@ -15,8 +15,9 @@ import java.util.Optional;
 final class DotAllocator {
 
     /**
-     * The start of 2025 in Unix time. A replica's incarnation number is its process's start time,
-     * in seconds since then. After 2091 the number just grows by one at each restart.
+     * The start of 2025 in Unix time. A replica's incarnation number is the number of seconds from
+     * then to the start of its process. After 2091 that number of seconds is too large, and the
+     * incarnation number just grows by one at each restart.
      */
     private static final long FIRST_SECOND = 1_735_689_600;
 
@@ -47,8 +48,8 @@ final class DotAllocator {
     /**
      * Whether this write id can never be issued again, even after a crash. Each id contains an
      * incarnation number. A restart picks a new incarnation from the wall clock's seconds and the
-     * ids on disk. The new one is sure to be higher than this id's if the clock is already past
-     * that number, or if the disk holds an id with the same incarnation.
+     * ids on disk. The new incarnation is sure to be higher than this id's in two cases: the clock
+     * is already past this id's incarnation, or the disk holds an id with the same incarnation.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()

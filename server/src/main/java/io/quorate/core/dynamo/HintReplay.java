@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The receiving side of hinted handoff. Fetches this replica's hints after anti-entropy, from one
- * member at a time, at a limited rate. A hint is merged like any row, so a late one cannot
- * resurrect a deleted value.
+ * The receiving side of hinted handoff. After anti-entropy, fetches the writes (hints) that other
+ * members kept for this replica, from one member at a time and at a limited rate. A hint is merged
+ * like any row, so a late hint cannot resurrect a deleted value.
  */
 final class HintReplay {
 
@@ -22,7 +22,7 @@ final class HintReplay {
     private final RingContext ctx;
     private final DeltaSync deltaSync;
 
-    /** A timer that is set while this replica fetches the hinted writes that a peer kept for it. */
+    /** Pending while this replica fetches hints from a peer. Keeps a second fetch from starting. */
     private final Timers.Timer busy;
 
     HintReplay(RingContext ctx, DeltaSync deltaSync) {

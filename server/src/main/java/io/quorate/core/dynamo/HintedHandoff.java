@@ -66,8 +66,8 @@ final class HintedHandoff {
     }
 
     /**
-     * The hints to send to a replica: those stored for it, or those stored for a removed replica,
-     * which may be the last copies of their writes.
+     * The hints to send to a replica: those meant for that replica, or those meant for a removed
+     * replica. The latter are sent because they may be the last copies of their writes.
      */
     private List<Hint> hintsFor(NodeId replica, int countMax) {
         List<Ring.Seat> seats = ctx.ring().seats();

@@ -12,9 +12,10 @@ import java.util.List;
 /**
  * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). A merge keeps concurrent
  * values, and a read picks the winner. If merges picked the winner, two replicas could each drop
- * the other's value when timestamps contradict causal order. The one exception is a delete: a merge
- * drops all values that are older than the delete. They would otherwise reappear when its tombstone
- * is removed.
+ * the other's value when timestamps contradict causal order.
+ *
+ * <p>Deletes are the one exception: a merge drops all values that are older than a delete.
+ * Otherwise those values would reappear when the delete's tombstone is removed.
  */
 final class LastWriterWins {
 
@@ -55,7 +56,7 @@ final class LastWriterWins {
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
-    /** A new write's timestamp. It exceeds the row's timestamps, except any far in the future. */
+    /** A timestamp for a new write, later than all in the row except those far in the future. */
     long stamp(long wallMillis, Row over) {
         long wall = wallMillis * 1_000;
         long stamp = after(lastMicros, wall);

@@ -31,14 +31,14 @@ final class LocalWriter {
 
     /**
      * The most concurrent values (siblings) that a key may get from writes with a causal context.
-     * Each of the N replicas may write 1/N of this limit. It is 128 below the most that a row can
-     * hold, to leave room for tombstones.
+     * The limit is 128 below a row's capacity, to leave room for tombstones. Each of the N replicas
+     * may use 1/N of the limit.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
     /**
-     * Each replica may write 1/N of the bytes allowed for a key's concurrent values, plus this
-     * margin. The margin ensures that a value of the maximum size fits.
+     * A key's concurrent values have a byte limit. Each of the N replicas may write 1/N of that
+     * limit, plus this margin. The margin ensures that a value of the maximum size fits.
      */
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
@@ -54,7 +54,7 @@ final class LocalWriter {
      * A write that was applied locally.
      *
      * @param row the row to replicate. It has all concurrent values, because a replica would treat
-     *     one that is left out as overwritten
+     *     a missing value as overwritten
      * @param context the causal context for the writer's next write
      * @param sum the counter's value after an increment
      */
@@ -81,7 +81,7 @@ final class LocalWriter {
         this.ctx = ctx;
     }
 
-    /** Assigns an id to a write and applies it to the local row, unless it exceeds a limit. */
+    /** Assigns an id to a write and updates the local row. Rejects a write that exceeds a limit. */
     Result apply(RingMessage.Coordinate write) {
         Optional<Dot> next = ctx.dotAllocator.next();
         if (next.isEmpty()) return new Rejected(RingRefusals.SIBLINGS_FULL);
@@ -145,9 +145,9 @@ final class LocalWriter {
     }
 
     /**
-     * Handles the delete of a counter. A delete removes only the increments that its client saw, so
-     * the unseen ones must survive. Returns the change that sets this replica's subtotal to their
-     * sum. Empty if no change is needed, or if this replica no longer remembers them.
+     * Handles the delete of a counter. A delete removes only the increments that its client saw.
+     * Returns the change that sets this replica's subtotal to the sum of the unseen increments.
+     * Empty if no change is needed, or if this replica no longer remembers those increments.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -175,8 +175,8 @@ final class LocalWriter {
 
     /**
      * Builds the tombstone for a key's expired values. Under last-writer-wins, the tombstone's
-     * timestamp is just below that of the newest expired write. So the tombstone hides the values
-     * that this write overwrote, but loses to any later write.
+     * timestamp is just below the timestamp of the newest expired write. So the tombstone hides the
+     * values that the expired write overwrote, but loses to any later write.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));

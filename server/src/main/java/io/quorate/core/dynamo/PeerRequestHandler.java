@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Serves the requests of peers that read or merge rows. Only durable rows leave this member. */
+/** Serves peers' requests to read or merge rows. Sends a row only once it is durable here. */
 record PeerRequestHandler(RingContext ctx, RowScrubber scrubber) {
 
     /**

@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Tracks the other members, and picks which to ask first. Correctness does not depend on it. */
+/** Tracks the other members, and picks which to ask first. The pick never affects correctness. */
 final class PeerSelector {
 
     private final NodeId self;

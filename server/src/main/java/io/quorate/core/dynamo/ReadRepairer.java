@@ -166,10 +166,10 @@ final class ReadRepairer {
 
     /**
      * The ids of the writes that this read saw, which the session's later reads must also see.
-     * Normally the result also has all earlier ids issued by the same replicas, because ranges
-     * without gaps keep the session token small. A read for a backup fills the gaps only if the
-     * token would otherwise grow too large. Filling a gap could make the backup wait for a write
-     * that only a dead replica has.
+     * Normally the gaps are filled with all earlier ids from the same replicas, because ranges
+     * without gaps keep the session token small. But a filled gap could make a backup wait for a
+     * write that only a dead replica has. So a read for a backup fills the gaps only if the token
+     * would otherwise grow too large.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

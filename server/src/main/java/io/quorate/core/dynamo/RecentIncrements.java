@@ -9,10 +9,10 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The latest counter increments that this replica coordinated. The counter's row stores only their
- * sum. But a delete must remove only the increments that it has seen, and keep concurrent ones.
- * This history lets the replica split the sum. The history is kept only in memory. If it is lost, a
- * delete keeps the whole sum.
+ * The history of the latest counter increments that this replica coordinated. A delete must remove
+ * only the increments that it has seen, and keep concurrent ones. The counter's row stores only
+ * their sum, so the replica uses this history to split the sum. The history is kept only in memory.
+ * If the history is lost, a delete removes none of the sum.
  */
 final class RecentIncrements {
 
@@ -49,8 +49,8 @@ final class RecentIncrements {
      * the increments that the deleting client saw.
      *
      * @param sum the sum of the remaining increments; empty if there are none
-     * @param whenWritten to run once the sum is stored. It forgets the deleted increments, so that
-     *     another delete cannot bring them back
+     * @param whenWritten a task to run once the sum is stored. The task forgets the deleted
+     *     increments, so that another delete cannot bring them back
      */
     record Rest(Optional<BigInteger> sum, Runnable whenWritten) {}
 
@@ -74,12 +74,12 @@ final class RecentIncrements {
     }
 
     /**
-     * Finds the increments that survive the delete of a counter, because the delete has not seen
-     * them. Each replica keeps its own subtotal of the counter, and only this replica's subtotal is
-     * searched. Returns empty if the delete saw none of the subtotal's increments, or if too few
-     * increments are remembered to tell.
+     * Finds the increments that survive a counter's delete because the delete has not seen them.
+     * Each replica keeps its own subtotal of the counter, and this method looks only at this
+     * replica's subtotal. Returns empty if the delete saw none of those increments, or if the
+     * history is too short to tell which ones it saw.
      *
-     * @param share the write id of the subtotal, which this process wrote
+     * @param share the write id of the subtotal. This process must have written that subtotal
      */
     Optional<Rest> unseenBy(Bytes key, Dot share, DotSet seen) {
         DotSet ofIncarnation = DotSet.of(share).gapless();

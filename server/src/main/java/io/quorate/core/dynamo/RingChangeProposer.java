@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class RingChangeProposer {
 
-    /** How many seconds to wait for an unresponsive removed replica to hand off its writes. */
+    /** How many seconds a removed replica may be silent before the wait for its handoff ends. */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
@@ -85,10 +85,10 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether to stop waiting for an unresponsive, leaving replica to hand off its rows. False
-     * while the leaving node is still a cluster member. Also false while the local replica lacks a
-     * complete copy of the data, since the keyspace could end up empty. In those two cases only an
-     * operator can end the wait.
+     * Whether to stop waiting for a leaving replica that does not respond and has not handed off
+     * its rows. False while that node is still a cluster member. Also false while the local replica
+     * lacks a complete copy of the data, since the keyspace could end up empty. In those two cases
+     * only an operator can end the wait.
      */
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)

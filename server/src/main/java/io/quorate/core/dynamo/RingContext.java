@@ -51,7 +51,7 @@ final class RingContext {
     final ClockExchange clockExchange;
     final Map<RingStatus.Count, Long> counts = new EnumMap<>(RingStatus.Count.class);
 
-    // The node sets the next three fields. hasSpace says whether the disk has free space.
+    // The hosting node sets these three fields. hasSpace is false while the disk is full.
     Quota quota = Quota.NONE;
     int clusterVersion = ClusterVersion.WITH_GROUPS;
     boolean hasSpace = true;
@@ -168,9 +168,9 @@ final class RingContext {
     }
 
     /**
-     * Whether this member may write the formats of this {@link ClusterVersion}. The member must be
-     * able to read those formats even if this returns false, because peers may already write them.
-     * A peer may learn of the new version first, and this member briefly forgets it at a restart.
+     * Whether this member may write the formats of this {@link ClusterVersion}. Even if it may not,
+     * it must be able to read them, because peers may already write them. A peer may learn of the
+     * new version first. Also, just after a restart this member does not know the version yet.
      */
     boolean hasVersion(int version) {
         return clusterVersion >= version;
@@ -228,7 +228,7 @@ final class RingContext {
         if (!nextTick.isSet()) nextTick.set(Alarm.nextMultiple(now, TICK_NANOS) - now, tick);
     }
 
-    /** Sends a message to a member. A message to this member is delivered later in this step. */
+    /** Sends a message to a member. A message to self is delivered later, within the same step. */
     void send(NodeId to, RingMessage message) {
         var envelope = new RingEnvelope(ring().version(), message);
         if (to.equals(self)) timers.defer(() -> receive.accept(self, envelope));

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The Dynamo protocol's state machine for one quorum keyspace on one member, whether or not that is
+ * The Dynamo protocol's state machine for one quorum keyspace on one member. The member need not be
  * a replica. This class only checks each message's ring version and dispatches inputs. Client
  * requests start at {@link RequestDispatcher}, and background work at {@link #tick}.
  */
@@ -91,7 +91,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         return ctx.takeEffects();
     }
 
-    /** Runs an action, and aborts it if it reads a corrupt row. Its request then times out. */
+    /** Runs an action. A corrupt row aborts the action, and the affected request times out. */
     private void run(Runnable work) {
         try {
             work.run();
@@ -168,9 +168,9 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     }
 
     /**
-     * Checks the version of the replica set (ring) in a message, and dispatches the message. If the
-     * versions differ, the two members exchange their rings. So they learn of changes even without
-     * the cluster's keyspace directory.
+     * Dispatches a message, after comparing the sender's version of the ring (the replica set) with
+     * this member's. If the versions differ, the two members exchange their rings. So members learn
+     * of ring changes even without the cluster's keyspace directory.
      */
     private void receive(NodeId from, RingEnvelope envelope) {
         RingMessage message = envelope.message();

@@ -57,7 +57,7 @@ final class RowMerger {
             return totals;
         }
 
-        /** Whether a write that is not in the version vector was stored during this recount. */
+        /** Whether a row stored during this recount had a write id not in the version vector. */
         boolean hasStrays() {
             return hasStrays;
         }

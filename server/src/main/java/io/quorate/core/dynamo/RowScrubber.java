@@ -53,7 +53,8 @@ final class RowScrubber {
 
     /**
      * Whether this scrub also adds the ids of stored writes to the version vector. Anti-entropy
-     * compares version vectors, so it would never find a write that is in no replica's vector.
+     * only compares version vectors, so it misses a stored write whose id is in no replica's
+     * vector.
      */
     private boolean adopts;
 

@@ -41,9 +41,9 @@ final class TombstonePruner {
     }
 
     /**
-     * The tombstones that can be dropped. Under last-writer-wins, an older value may still arrive
-     * and must lose to the delete. So the tombstone stays until all peers have it and this replica
-     * has all their writes.
+     * The tombstones that can be dropped. Under last-writer-wins, an older value may still arrive,
+     * and must lose to the tombstone. So a tombstone stays until every peer has it, and this
+     * replica has received every write that the peers have.
      */
     private DotSet unneededDeletes(NodeClock clock) {
         DotSet deletes = clock.pruned();

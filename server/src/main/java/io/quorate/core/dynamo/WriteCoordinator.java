@@ -34,7 +34,7 @@ final class WriteCoordinator {
     /** The memory charged for a write that waits for its session's earlier writes to arrive. */
     private static final int WAITING_BYTES = 8 << 10;
 
-    /** Bounds on a write's wait for the local fsync, which is half its remaining timeout. */
+    /** A write waits for the local fsync for half its remaining timeout, within these bounds. */
     private static final long DISK_WAIT_NANOS_MIN = 100_000_000;
 
     private static final long DISK_WAIT_NANOS_MAX = 500_000_000;
@@ -85,8 +85,8 @@ final class WriteCoordinator {
     }
 
     /**
-     * Deletes a key's expired values with an ordinary write. The key must have at least one. Runs
-     * {@code refused} at once if this replica cannot accept a write now.
+     * Deletes a key's expired values with an ordinary write. The key must have at least one expired
+     * value. Runs {@code refused} at once if this replica cannot accept a write now.
      */
     void expire(Bytes key, Runnable refused) {
         long timeout = RequestDispatcher.TIMEOUT_NANOS_MAX;
@@ -239,9 +239,9 @@ final class WriteCoordinator {
 
     /**
      * Adds a write's id to the client's session. If the session also wrote through this replica
-     * before a restart, adds all ids that the replica issued before that restart, except those of
-     * lost writes. This keeps the session token small: it holds one range of ids instead of one
-     * range per restart.
+     * before the replica restarted, this method adds all ids that the replica issued before the
+     * restart, except those of lost writes. The session token then stays small, with one range of
+     * ids instead of one range per restart.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

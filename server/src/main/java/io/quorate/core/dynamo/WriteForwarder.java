@@ -36,9 +36,9 @@ final class WriteForwarder {
     private static final long HEDGE_NANOS = 20_000_000;
 
     /**
-     * The timeout for sending a counter's delete to one other replica. Every replica must get the
-     * delete, because each keeps its own subtotal of the counter and must reduce that subtotal
-     * itself.
+     * The timeout for sending the delete of a counter to one other replica. Every replica must get
+     * the delete, because each keeps its own subtotal of the counter, and only that replica can
+     * reduce it.
      */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 
@@ -239,7 +239,7 @@ final class WriteForwarder {
             deadline.cancel();
         }
 
-        /** Forwards the write. Its timeout is 90% of the time left, to leave time for the reply. */
+        /** Forwards the write. The replica gets 90% of the time left; the rest is for the reply. */
         void send(NodeId to) {
             long left = callContext.nanosLeft(ctx.timers);
             if (left == 0) {

@@ -9,8 +9,8 @@ import java.util.SortedMap;
  *
  * @param learned the last commit index that Paxos recorded in the log; if Paxos recorded none,
  *     Raft's last commit index. Entries above a Paxos commit index are always loaded at startup
- * @param rounds for each uncommitted entry that was accepted again in a later round, that round, by
- *     the entry's index
+ * @param rounds maps an entry's index to the round in which the entry was last accepted. Holds only
+ *     uncommitted entries that were accepted again in a later round
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 

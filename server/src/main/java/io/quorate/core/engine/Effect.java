@@ -18,7 +18,8 @@ public sealed interface Effect {
 
     /**
      * Make these records durable, in order. {@code ticket} is this write's sequence number, one
-     * more than the last. {@link Input.Persisted} reports it once the records are durable.
+     * more than the previous write's. {@link Input.Persisted} reports that number once the records
+     * are durable.
      */
     record Persist(long ticket, List<JournalRecord> records) implements Effect {}
 

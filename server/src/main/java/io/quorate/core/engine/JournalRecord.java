@@ -40,8 +40,8 @@ public sealed interface JournalRecord {
     record Committed(long index) implements JournalRecord {}
 
     /**
-     * Removes all log entries up to this index, because they may differ from the committed entries.
-     * The state on disk already covers the index. Later entries stay.
+     * Removes all log entries up to this index, because they may differ from what was committed.
+     * The state machine on disk has already reached this index. Later entries stay.
      */
     record Superseded(long index) implements JournalRecord {}
 

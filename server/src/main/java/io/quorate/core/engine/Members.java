@@ -22,17 +22,17 @@ import java.util.function.Predicate;
  * to be chosen.
  *
  * <p>A change leads from one settled membership to another in three steps. New voters first are
- * learners until they have caught up ({@link Phase#CATCHING_UP}). Then every decision needs a
- * quorum of the old voters and one of the new voters ({@link Phase#JOINT}). Then the new voters
- * decide alone. Paxos has no joint step.
+ * learners until they have caught up ({@link Phase#CATCHING_UP}). Then every decision needs both a
+ * quorum of the old voters and a quorum of the new voters ({@link Phase#JOINT}). Then the new
+ * voters decide alone. Paxos has no joint step.
  *
  * @param phase the phase of the change under way
  * @param members ascending by id
- * @param removed ids that never come back, in the order of their removal
+ * @param removed the ids of removed members, which are never reused, in the order of removal
  * @param writeQuorum how many voters must hold an entry, if fewer than a majority; else {@link
  *     #MAJORITY}
- * @param switchovers how often the votes have moved to another site. If two memberships disagree on
- *     whether a node votes, this shows which is newer
+ * @param switchovers how often voting rights have moved to another site. If two memberships
+ *     disagree on whether a node votes, the one with the higher count is newer
  * @param epoch the epoch begun by the last site promotion or sole-survivor recovery; 0 if there was
  *     none
  */

@@ -112,8 +112,9 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // A change that demotes a voter to a learner counts as a site switchover, even if the voter
-        // was being removed. Other groups copy a demotion only when the switchover count grows.
+        // Demoting a voter to a learner counts as a site switchover, even if a pending change was
+        // removing that voter. The reason: other groups copy a demotion from this group only when
+        // the switchover count grows.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

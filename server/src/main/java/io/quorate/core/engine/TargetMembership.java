@@ -28,8 +28,8 @@ public record TargetMembership(
     }
 
     /**
-     * A target membership whose write quorum is a majority. Not for a switchover (a planned move of
-     * the votes to another site).
+     * Creates a target membership whose write quorum is a majority. Do not use this constructor for
+     * a switchover (a planned move of the votes to another site).
      */
     public TargetMembership(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
         this(voters, learners, Members.MAJORITY, 0);

@@ -87,11 +87,11 @@ final class Acceptor {
     /**
      * Accepts the values of consecutive slots in the promised ballot.
      *
-     * <p>The journal stores a value with the round that first proposed it. If a later round accepts
-     * the value, a second record stores that round. A value that is already stored gets only this
-     * second record. Rewriting the value would reset its vote to the first round, and a crash
-     * before the second record would leave it so. That is unsafe, because the vote may have helped
-     * to choose the value.
+     * <p>The journal stores each value with the round that first proposed it. When a later round
+     * accepts the value, a separate record stores the later round. A value that is already stored
+     * is never written again; it gets only the separate record. Writing it again would reset this
+     * acceptor's vote to the first round until the separate record is written. A crash in between
+     * would lose the later vote, which may have helped to choose the value.
      */
     void accept(List<Entry> values) {
         long round = promised.round();

@@ -27,8 +27,8 @@ final class CatchUpClient {
      * A pending request for a chunk of chosen values.
      *
      * @param sinceNanos when the chunk was first requested; reset if that request was lost
-     * @param dueNanos if another message from the asked node arrives after this time, the chunk
-     *     counts as lost
+     * @param dueNanos the chunk's deadline. The chunk counts as lost only once node {@code to} is
+     *     heard from after this time
      */
     private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
 
@@ -99,8 +99,8 @@ final class CatchUpClient {
     }
 
     /**
-     * Requests the next chunk of chosen values if a request is due. The request ends at slot {@code
-     * lastLacking}, because this node probably has the values of later slots already.
+     * Requests the next chunk of chosen values if a request is due. The requested range ends at
+     * slot {@code lastLacking}, because this node probably has the values of later slots already.
      */
     void turnEnds(LongSupplier lastLacking) {
         long next = learner.learned() + 1;

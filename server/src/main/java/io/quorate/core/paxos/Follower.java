@@ -19,8 +19,8 @@ import java.util.Optional;
 final class Follower {
 
     /**
-     * A lagging node divides its byte limit for accepted values by this number. The limit is lower
-     * because the values may stay in memory until the node gets a snapshot.
+     * A node that lacks some chosen values divides the byte limit of its buffer of accepted values
+     * by this number. The buffered values may stay in memory until that node gets a snapshot.
      */
     private static final int LAGGING_DIVISOR = 16;
 

@@ -29,8 +29,8 @@ final class LeaderStickiness {
     }
 
     /**
-     * At startup, assumes that this node has just granted a leader lease, because the times of its
-     * grants are not persisted.
+     * At startup, assumes that this node has just granted a leader lease, because the node does not
+     * persist when it granted its last one.
      */
     void start() {
         formerLeasesEndNanos = context.nowNanos() + earlierLeaseNanos;
@@ -60,8 +60,8 @@ final class LeaderStickiness {
     }
 
     /**
-     * Called when the last leader is gone. This node no longer ignores other proposers to protect
-     * that leader. A lease already granted to that leader still holds.
+     * Called when the most recent leader is gone. This node stops ignoring other proposers, except
+     * while a leader lease that it has already granted is still valid.
      */
     void leaderIsGone() {
         isConnected = false;

@@ -145,8 +145,8 @@ final class Leadership {
     /**
      * Whether to keep leading although an acceptor has refused this ballot. The leader stays if it
      * can still commit, and too few nodes are up to elect another leader. That can happen when the
-     * write quorum is smaller than a majority. An acceptor that refuses the ballot counts as up
-     * only if it asks for pre-votes, which it does not do while repairing its journal.
+     * write quorum is smaller than a majority. The refusing acceptor counts as up only if it is
+     * asking for pre-votes. An acceptor that is repairing its journal asks for none.
      */
     boolean survivesRefusalBy(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);
@@ -182,9 +182,9 @@ final class Leadership {
 
     /**
      * Serves reads. Call it only once the leader has learned every value that earlier ballots may
-     * have chosen. Only a limited number of heartbeat rounds may be in flight, so confirmed rounds
-     * are completed before a new round starts. The new round is checked at once too, because it may
-     * need no response from any peer.
+     * have chosen. It first completes the confirmed heartbeat rounds, because only a limited number
+     * may be in flight. Then it starts a new round, and checks that round at once, because the
+     * round may need no response from any peer.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);

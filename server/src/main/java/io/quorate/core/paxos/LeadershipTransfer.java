@@ -17,8 +17,8 @@ import java.util.Optional;
 
 /**
  * Leadership transfer. The leader stops accepting commands, and waits briefly for its pending
- * commands to be answered. It then tells the transferee to begin a ballot. The transferee learns
- * any values that it lacks in phase 1. If the transfer times out, the leader resumes.
+ * commands to be answered. It then tells the transferee to begin a ballot. In phase 1 of that
+ * ballot, the transferee learns any missing values. If the transfer times out, the leader resumes.
  */
 final class LeadershipTransfer {
 
@@ -84,14 +84,14 @@ final class LeadershipTransfer {
         return Optional.of(new InvalidChange(problem, to));
     }
 
-    /** Whether enough nodes are up to elect a leader. Writes may get by with a smaller quorum. */
+    /** Whether enough nodes are up to elect a leader. That may take more nodes than a write. */
     private boolean couldElect(Leadership leadership) {
         return roles.learner()
                 .quorums()
                 .isQuorum(Purpose.ELECT, leadership.peers.selfAnd(Progress::isRecentlyActive));
     }
 
-    /** Of the voters that are up, healthy and staying, the one that has learned the most slots. */
+    /** The voter with the most learned slots, among those up, healthy and not being removed. */
     Optional<Progress> bestTransferee(Leadership leadership) {
         Members members = roles.learner().members();
         return leadership.peers.all().stream()

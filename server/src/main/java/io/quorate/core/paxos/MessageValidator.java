@@ -66,8 +66,8 @@ final class MessageValidator {
 
     /**
      * Checks that a promise's votes are in slot order, and not too far above the sender's commit
-     * index. An acceptor votes at most AHEAD_SLOTS_MAX slots above that index. Twice that is
-     * allowed here, because a crash may set the index back.
+     * index. An acceptor votes at most AHEAD_SLOTS_MAX slots above its commit index. This check
+     * allows twice that distance, because the commit index may be lower after a crash.
      */
     private static boolean hasValidRuns(Promise promise) {
         long last = Math.max(promise.learned(), promise.from() - 1);

@@ -54,9 +54,9 @@ public final class PaxosEngine implements Engine {
 
     /**
      * @param self the node's own id; a node that is not a member waits to be added
-     * @param recovered its durable state, including the membership as of the last applied entry
-     * @param random decides how long the node waits; seeded by the caller
-     * @param memory its shares of the node's memory
+     * @param recovered the node's durable state, with the membership as of the last applied entry
+     * @param random randomizes election timeouts and read request ids; seeded by the caller
+     * @param memory this engine's shares of the node's memory
      */
     public PaxosEngine(
             PaxosConfig config,

@@ -18,7 +18,10 @@ import java.util.random.RandomGenerator;
  */
 final class PreVoteCampaign {
 
-    /** The first backoff is the election timeout halved this many times. Failures double it. */
+    /**
+     * The first backoff is the election timeout halved this many times. Further failed campaigns
+     * double the backoff, up to the full election timeout.
+     */
     private static final int HALVINGS = 2;
 
     /** The shortest random delay before campaigning after the connection to the leader closes. */
@@ -87,7 +90,7 @@ final class PreVoteCampaign {
                 context.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
     }
 
-    /** Gives phase 1 a full election timeout from now, since its promises wait for fsyncs. */
+    /** Gives phase 1 a full election timeout from now, since acceptors fsync their promises. */
     void awaitBallot() {
         willing.clear();
         waitAtLeast(context.config.timeoutNanos());
@@ -129,7 +132,10 @@ final class PreVoteCampaign {
         promises.put(from, reply.promised());
     }
 
-    /** This node, and the voters that granted its pre-vote and have promised no higher round. */
+    /**
+     * This node, plus the voters that granted its pre-vote and have not promised a round higher
+     * than {@code round}.
+     */
     Set<NodeId> willingIn(long round) {
         var voters = new TreeSet<>(willing.keySet());
         voters.removeIf(voter -> promises.getOrDefault(voter, round) > round);

@@ -5,7 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 
-/** What a leader knows of another member, and what it has sent it, in one ballot. */
+/** A leader's record of one other member during one ballot: its state, and what it was sent. */
 final class Progress {
 
     final NodeId id;

@@ -82,7 +82,7 @@ final class ProgressTracker {
         return learner.quorums().isQuorum(Purpose.READ, selfAnd(holds));
     }
 
-    /** The slot up to which each other member has learned chosen values, capped at this node's. */
+    /** Each other member's last learned slot, capped at this node's own last learned slot. */
     SortedMap<NodeId, Long> learned() {
         var slots = new TreeMap<NodeId, Long>();
         for (Progress peer : all()) {

@@ -115,7 +115,7 @@ final class Proposer {
         return true;
     }
 
-    /** Abandons the ballot and campaigns at once. Voters that have a live leader will vote no. */
+    /** Abandons the ballot and campaigns at once. Voters that follow a live leader will refuse. */
     private void startOver(String why) {
         abandonBallot(why);
         campaign.beginAtOnce(why);
@@ -219,8 +219,8 @@ final class Proposer {
     }
 
     /**
-     * Called before this node learns chosen values from a peer. If they conflict with this node's
-     * own proposals, it abandons its ballot.
+     * Called before this node learns chosen values from a peer. This node abandons its ballot if
+     * those values conflict with its own proposals.
      */
     void learns(List<Entry> chosen) {
         if (isInPhase2() && !chosen.stream().allMatch(leadership.get()::agreesWith))

@@ -82,7 +82,7 @@ final class Reconfiguration {
         return keepsQuorum ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
-    /** Whether a quorum for phase 1 is up. Nodes that are not added yet are assumed to be. */
+    /** Whether a phase 1 quorum is up. Nodes that have yet to be added count as up. */
     private boolean couldElect(Members members) {
         var up = new TreeSet<>(members.ids());
         up.removeAll(peers.where(peer -> !peer.isRecentlyActive()));

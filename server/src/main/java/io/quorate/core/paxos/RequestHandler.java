@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Passes proposals, reads, membership changes and transfers to the leadership, or refuses them. */
+/** Handles proposals, reads, membership changes and leadership transfers, or refuses them. */
 record RequestHandler(PaxosContext context, Proposer proposer, Follower follower) {
 
     void propose(List<Proposal> proposals) {

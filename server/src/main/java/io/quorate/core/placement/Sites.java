@@ -81,9 +81,9 @@ public record Sites(
     public Optional<Sites> next(
             Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
         Set<String> changeable = names();
-        // A site may change only once a majority of its nodes have stored the current version.
-        // Count removed nodes as having stored it: they may never respond, and take part in no
-        // failover.
+        // A site may gain or lose a node only once a majority of its nodes have stored the current
+        // assignment. Removed nodes count as having stored it, because they may never respond, and
+        // they take part in no failover.
         changeable.removeIf(
                 site -> !isMajority(site, hasStored.or(node -> !wanted.containsKey(node))));
         Predicate<String> mayChange = site -> changeable.contains(site) || members(site).isEmpty();

@@ -193,7 +193,7 @@ final class CommitTracker {
                 new Effect.FetchEntries(fetchTicket, applyingIndex + 1, to, fetchedBytes));
     }
 
-    /** Applies entries read back from the journal; false if they were read for another purpose. */
+    /** Applies entries read from the journal. Returns false if this class did not request them. */
     boolean fetched(long ticket, List<Entry> entries) {
         if (ticket != fetchTicket) return false;
         fetchTicket = 0;

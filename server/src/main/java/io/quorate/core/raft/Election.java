@@ -141,9 +141,9 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. A node with a stalled disk never campaigns. A learner
-     * campaigns only to end a deadlock: a candidate needs the learner's vote, but cannot get it
-     * because the learner's log is newer.
+     * Whether it is time to campaign. A node with a stalled disk never campaigns. A learner that is
+     * becoming a voter campaigns only to end a deadlock: a candidate needs the learner's vote, but
+     * cannot get it because the learner's log is newer.
      */
     boolean isDue() {
         return !state.isLeader()
@@ -345,9 +345,9 @@ final class Election {
     }
 
     /**
-     * Whether a higher term in this message makes this node adopt that term. A pre-vote and its
-     * grant do not, because they name a term that no server has entered yet. Nor does a RequestVote
-     * that is ignored because the leader is alive (thesis 4.2.3).
+     * Whether this node adopts the message's term, if that term is higher. The term of a pre-vote
+     * or of a granted pre-vote reply is not adopted, because no server has entered it yet. Nor is
+     * the term of a RequestVote that is ignored because the leader is alive (thesis 4.2.3).
      */
     boolean updatesTerm(RaftMessage message) {
         return switch (message) {

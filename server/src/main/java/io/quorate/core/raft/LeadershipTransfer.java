@@ -202,7 +202,7 @@ final class LeadershipTransfer {
         active = Optional.empty();
     }
 
-    /** Reports the new leader to the leadership transfer request that waits for it, if any. */
+    /** Answers the pending leadership transfer request, if any, with the new leader. */
     void leaderKnown(NodeId leader) {
         if (awaiting.isEmpty()) return;
         long request = awaiting.get().request();

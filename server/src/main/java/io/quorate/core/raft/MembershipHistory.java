@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * The memberships in the log. "A server always uses the latest configuration in its log, regardless
- * of whether the entry is committed" (section 6). If the latest one is truncated, the one before it
- * counts again, so that one is remembered until a later one is committed.
+ * of whether the entry is committed" (section 6). If the latest membership is truncated, the
+ * previous one applies again. So each membership is kept until a later one is committed.
  */
 final class MembershipHistory {
 

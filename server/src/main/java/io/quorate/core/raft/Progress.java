@@ -60,7 +60,7 @@ final class Progress {
     /** Until this time, on the leader's clock, the follower has promised not to vote (a lease). */
     private long promisedUntilNanos;
 
-    /** The last entry read from disk for this follower: the next prevLogIndex and prevLogTerm. */
+    /** The last entry read from disk for this follower. It gives the next batch's prevLogTerm. */
     private LogId fetchedLast = LogId.NONE;
 
     private long fetchTicket = NO_TICKET;
@@ -144,7 +144,10 @@ final class Progress {
         return !inflight.isEmpty() && nowNanos - waitingSinceNanos > nanos;
     }
 
-    /** Sets the loss-check timer to when {@link #hasWaitedLongerThan} becomes true. */
+    /**
+     * Sets the alarm that checks for lost entries, to when {@link #hasWaitedLongerThan} becomes
+     * true.
+     */
     void armLossCheck(Alarm alarm, long nanos) {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
@@ -164,7 +167,7 @@ final class Progress {
         if (mode == Mode.REPLICATE) nextIndex = last.index() + 1;
     }
 
-    /** Starts a check for lost messages, and returns the last entry in flight to ask about. */
+    /** Starts a check for lost entries. Returns the last one sent, to ask the follower about. */
     LogId beginLossCheck(long nowNanos) {
         waitingSinceNanos = nowNanos;
         isCheckingLoss = true;

@@ -22,9 +22,9 @@ final class ProposalAppender {
     }
 
     /**
-     * "If command received from client: append entry to local log" (Figure 2, leaders). If a
-     * proposal is refused for overload, the rest of the list is refused too, because they may have
-     * to take effect after it.
+     * "If command received from client: append entry to local log" (Figure 2, leaders). If one
+     * proposal is refused for overload, all later ones in the list are refused too, because they
+     * must not overtake the refused one.
      */
     void propose(List<Proposal> proposals) {
         if (!state.isLeader()) {

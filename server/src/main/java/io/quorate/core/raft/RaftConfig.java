@@ -40,18 +40,18 @@ public record RaftConfig(
     /**
      * Limits on what an engine holds and sends.
      *
-     * @param inflightMessagesMax AppendEntries with entries in flight to one follower
+     * @param inflightMessagesMax non-empty AppendEntries messages in flight to one follower
      * @param inflightBytesMax bytes in flight to one follower; a single message is always allowed
      * @param appendBytesMax bytes of one AppendEntries; a single entry is always allowed
      * @param entryBytesMax bytes of one command; less than the transport's largest message
-     * @param unappliedBytesMax bytes that the leader has proposed and not applied; beyond it, it
-     *     refuses proposals
+     * @param unappliedBytesMax bytes that the leader has proposed and not applied. Above this
+     *     limit, the leader refuses proposals
      * @param unappliedEntriesMax the same, counted in entries
-     * @param applyingBytesMax bytes that the state machine has got and not applied; beyond it, a
-     *     follower takes no more entries, and so slows its leader down
+     * @param applyingBytesMax bytes passed to the state machine and not yet applied. Above this
+     *     limit, a follower accepts no more entries, which slows the leader down
      * @param cacheBytesMax bytes of applied entries that are kept in memory for followers
      * @param readsWaitingMax read requests, local or from peers, that wait for a read index
-     * @param readRoundsMax rounds of read confirmation under way; later reads wait for the next
+     * @param readRoundsMax ReadIndex heartbeat rounds in flight; further reads wait for a new round
      */
     public record Bounds(
             int inflightMessagesMax,

@@ -335,7 +335,7 @@ public final class RaftEngine implements Engine {
         return state.isLeader() && reply.term() == state.currentTerm();
     }
 
-    /** AppendEntries RPC, receiver (Figure 2), rule 1. The sender becomes the known leader. */
+    /** Rejects an old term (Figure 2, AppendEntries rule 1), or else follows the sender. */
     private void receive(NodeId from, AppendEntries append) {
         if (append.term() < state.currentTerm()) {
             follower.rejectStaleTerm(from);

@@ -210,8 +210,8 @@ final class RaftLog {
             unloaded.beginAfter(to);
             appliedIndex = to.index();
             durableIndex = Math.max(durableIndex, to.index());
-            // No entry after the snapshot was sent to the disk yet, so the log on disk can be reset
-            // without losing anything.
+            // If no entry after the snapshot has been submitted to the disk yet, the log on disk
+            // can be reset without losing anything.
             if (unsubmittedFrom <= to.index()) rebaseDisk(to);
         } else {
             Arrays.fill(ring, null);

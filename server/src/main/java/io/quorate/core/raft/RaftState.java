@@ -43,9 +43,9 @@ final class RaftState {
     long slackNanos;
 
     /**
-     * Whether this learner has refused its vote to a candidate with an older log. An uncommitted
-     * membership entry makes that candidate count this node as a voter, so the candidate may be
-     * unable to win without this vote. To end the deadlock, this learner may campaign itself.
+     * Whether this learner has refused a pre-vote to a candidate with an older log. Because of an
+     * uncommitted membership entry, the candidate counts this node as a voter, and may be unable to
+     * win without its vote. To end the deadlock, this learner may itself become a candidate.
      */
     boolean blocksElection;
 
@@ -58,7 +58,7 @@ final class RaftState {
     private Role role = Role.FOLLOWER;
     private Optional<NodeId> leader = Optional.empty();
 
-    /** The leader seen in this term, kept even after it is lost, to detect a second leader. */
+    /** This term's leader, remembered even after contact is lost, to detect a second leader. */
     private Optional<NodeId> leaderOfTerm = Optional.empty();
 
     private long commitIndex;
@@ -215,7 +215,7 @@ final class RaftState {
         return commitIndex;
     }
 
-    /** "latest term server has seen (... increases monotonically)" (Figure 2). */
+    /** Moves to a higher term and sets its vote. Terms increase monotonically (Figure 2). */
     void enterTerm(long term, Optional<NodeId> vote) {
         InvariantViolation.require(
                 term > currentTerm, "term %d does not follow term %d", term, currentTerm);

@@ -113,7 +113,7 @@ final class Reads {
         forwarded.tick(state.nowNanos());
     }
 
-    /** Sets the alarm for read timeouts, or to now if waiting reads can start a heartbeat round. */
+    /** Sets the alarm to the next read timeout, or to now if a ReadIndex round can start. */
     void arm(Alarm alarm) {
         forwarded.arm(alarm);
         if (rounds.canBeginRound() && state.commitIndex() >= termStartIndex) alarm.atOnce();

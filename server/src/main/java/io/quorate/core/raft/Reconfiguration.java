@@ -73,9 +73,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Begins a membership change, or refuses it. An uncommitted membership entry normally causes a
-     * refusal. But if that entry only records the ids of the members' data directories, the change
-     * waits for it instead.
+     * Begins a membership change, or refuses it. A change is normally refused while an earlier
+     * membership entry is uncommitted. But if that entry only records the ids of the members' data
+     * directories, the change waits until the entry commits.
      */
     void propose(long request, TargetMembership target) {
         if (isRecording() && deferred.isEmpty())

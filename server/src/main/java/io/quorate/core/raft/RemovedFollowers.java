@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The removed members to which the leader still sends its log. It does so until they learn that
- * their removal is committed, so that they do not campaign. They count in no quorum. A member that
- * stays silent is dropped after a while.
+ * The removed members to which the leader still sends its log. A member that has not learned that
+ * its removal is committed might campaign. So the leader keeps sending until the member learns
+ * that, or until a time limit passes. Removed members count in no quorum.
  */
 final class RemovedFollowers {
 

@@ -1,6 +1,6 @@
 package io.quorate.core.raft;
 
-/** The role of a server in its term (Figure 4), and the pre-candidate (thesis 9.6). */
+/** A server's role in its term: the three roles of Figure 4, plus pre-candidate (thesis 9.6). */
 enum Role {
     FOLLOWER,
     PRE_CANDIDATE,

@@ -34,7 +34,7 @@ final class UnloadedEntries {
         lastIndexes.put(id.term(), id.index());
     }
 
-    /** The term of an entry that is only on disk, or of the entry before the first such entry. */
+    /** The term of an unloaded (disk-only) entry, or of the entry just before the unloaded ones. */
     long termAt(long index) {
         if (index == before.index()) return before.term();
         for (var last : lastIndexes.entrySet()) {
@@ -43,7 +43,7 @@ final class UnloadedEntries {
         throw new IllegalArgumentException(index + " is behind what was unloaded");
     }
 
-    /** Drops the entries up to this one. Entries that are added later must follow it. */
+    /** Drops the entries up to and including {@code id}. New entries must come after {@code id}. */
     void beginAfter(LogId id) {
         before = id;
         lastIndexes.values().removeIf(last -> last <= id.index());

@@ -52,8 +52,8 @@ final class CommandExecutor {
         /** A dry run that decides a two-phase commit vote. Its changes are dropped. */
         DRY,
         /**
-         * Applies this group's part of a two-phase commit. The group has voted yes, so no check may
-         * refuse it.
+         * Applies this group's part of a two-phase commit. The group has already voted yes, so no
+         * check may refuse the part now.
          */
         VOTED
     }
@@ -332,7 +332,7 @@ final class CommandExecutor {
 
     /**
      * Scans to the first remaining row of a deleted keyspace, so that later scans can skip the
-     * tombstones before it. This may be slow, so the caller does it before applying entries.
+     * tombstones before that row. The scan may be slow, so call this before applying entries.
      */
     void skipTombstones(int keyspace) {
         entryChanges.begin();
@@ -373,8 +373,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Returns the id of a new lease for one key's TTL. The lease is granted only if the command
-     * succeeds.
+     * Returns the id of a new lease that implements one key's TTL. The lease is granted later, and
+     * only if the command succeeds.
      */
     private long newTtlLease(long ttlNanos) {
         if (rules == ApplyRules.OF_VERSION_1
@@ -442,9 +442,9 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        // Do not check that the keyspace exists once this group has voted yes in two-phase commit,
-        // because the vote is binding. The keyspace may indeed be gone: it can be deleted after the
-        // vote if the transaction found no keys in it.
+        // A yes vote in two-phase commit is binding, so after that vote do not check that the
+        // keyspace exists. If the transaction found no keys in the keyspace, the keyspace may
+        // indeed have been deleted since the vote.
         if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;

@@ -50,9 +50,9 @@ final class EntryBudget {
     }
 
     /**
-     * From now on, counts the bytes of overwritten and deleted values against a separate, higher
-     * limit. If the command returns such a value to the client, the value also counts against the
-     * log entry's normal limit.
+     * From now on, overwritten and deleted values count against a separate, higher byte limit
+     * instead of the log entry's normal limit. Such a value counts against both limits if the
+     * command returns it to the client.
      */
     void countEndedApart() {
         endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;

@@ -187,8 +187,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * The group's members as of {@link #applied()}. Empty if no entry ever changed them, so that
-     * the group still has its first members. They are stored as a row, so snapshots contain them.
+     * The group's members as of {@link #applied()}. Empty if the group still has its initial
+     * members, because no log entry has changed the membership. The membership is stored as a row,
+     * so snapshots contain it.
      */
     public Optional<Members> members() {
         return members.committed();
@@ -230,9 +231,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * The epoch: how often the cluster was restored from a backup, or failed over to a promoted
-     * site or a sole survivor. The same revision in another epoch means other changes. The epoch is
-     * stored as a row, so snapshots contain it.
+     * The epoch: the number of times that the cluster was restored from a backup, or failed over to
+     * a promoted site or a sole survivor. A revision number can stand for different changes in
+     * different epochs. The epoch is stored as a row, so snapshots contain it.
      */
     public long epoch() {
         return epoch;
@@ -261,7 +262,7 @@ public final class KeyValueMachine {
         return leases.all(owner);
     }
 
-    /** Whether the current permissions deny a command, which may be a two-phase commit prepare. */
+    /** Whether the current permissions deny a command. Also checks two-phase commit prepares. */
     public boolean denies(Command command) {
         Authorizer.Verdict verdict =
                 command instanceof Command.Prepare prepare
@@ -302,12 +303,12 @@ public final class KeyValueMachine {
         return keyspaces;
     }
 
-    /** The transactions across groups. Installing a snapshot replaces the returned table. */
+    /** The table of cross-group transactions. Installing a snapshot replaces this object. */
     public TxnTable txns() {
         return txns;
     }
 
-    /** The keyspace directory after the last applied entry; empty except in group 1. */
+    /** The keyspace directory after the last applied entry; empty except in the metadata group. */
     public Directory directory() {
         return directory.committed();
     }
@@ -451,9 +452,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the cluster version. Also skips a range of transaction numbers if the new version
-     * enables cross-group transactions and all other members were removed. Those members may have
-     * upgraded without this node, and already used the skipped numbers.
+     * Raises the cluster version. If the new version enables cross-group transactions and this node
+     * is the only member left, also skips a range of transaction numbers. The removed members may
+     * have upgraded without this node, and may already have used those numbers.
      */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =
@@ -625,7 +626,7 @@ public final class KeyValueMachine {
                 store.view(), applied, revision(), history.revision(), digest(), counts);
     }
 
-    /** Passes each change of a key to the digest, leases, keyspace usage and watches. */
+    /** Updates the digest, leases, keyspace usage and watches whenever a key changes. */
     private final class ChangeDispatcher implements EntryChanges.Listener {
 
         @Override

@@ -27,9 +27,9 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final long RESTORE_JUMP_MIN = 100_000_000_000L;
 
     /**
-     * The minimum by which a failover advances the revision. A restore from backup advances it by
-     * more than several failovers together, so a restored cluster does not reuse revisions that
-     * were issued after a failover.
+     * A failover advances the revision by at least this much. A restore from backup advances the
+     * revision further than several failovers together. So a restored cluster does not reuse
+     * revisions that were issued after a failover.
      */
     static final long FAILOVER_JUMP_MIN = RESTORE_JUMP_MIN / 10;
 
@@ -63,7 +63,8 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
      * @param members the promoted site's members, or the one member left after a majority was lost
      */
     static NewEpoch ofFailover(long ended, Members members) {
-        // Skip the revisions that each failover missed by this group could have skipped at most.
+        // This group may have missed earlier failovers. For each of them, skip the most revisions
+        // that one failover can skip.
         long missed = (members.epoch() - ended - 1) * FAILOVER_JUMP_MAX;
         int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
         long spread = distance * (FAILOVER_JUMP_MAX - FAILOVER_JUMP_MIN) / DISTANCES;

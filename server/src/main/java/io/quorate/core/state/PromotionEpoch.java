@@ -56,8 +56,8 @@ record PromotionEpoch(
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
         directory.update(it -> it.inNextEpoch(members, epoch));
-        // A site promotion recreates the quorum keyspaces that lost all their replicas. Recovery
-        // from a lost majority does not, and leaves that to the operator.
+        // A standby site's promotion recreates the quorum keyspaces that lost all their replicas.
+        // After a recovery from a lost majority, the operator must recreate such keyspaces.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
             directory.update(it -> it.withoutLostRings(members));
     }

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the result of a {@link Query}, key by key. If the query sorts, everything that it finds
- * is in memory and counts towards the entry's budget.
+ * Collects the result of a {@link Query}, key by key. A sorted query holds all matching keys in
+ * memory, and they count toward the memory budget of the log entry being applied.
  */
 final class QueryCollector implements EntryChanges.Visitor {
 

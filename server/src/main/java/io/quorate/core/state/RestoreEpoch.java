@@ -27,8 +27,8 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Turns the state from a backup into that of a new cluster, by beginning a {@link NewEpoch}. The
- * revision jumps ahead, and the log index by the same amount, identically on every member.
+ * Turns the state from a backup into the state of a new cluster, by beginning a {@link NewEpoch}.
+ * The revision and the log index both jump ahead by the same amount, identically on every member.
  *
  * <p>The new state has no members and no digest reports. Clients' exactly-once registrations are
  * dropped, because the clients may have received responses for writes that the backup lacks. Open

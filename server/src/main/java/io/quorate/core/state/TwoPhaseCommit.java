@@ -38,7 +38,8 @@ record TwoPhaseCommit(
 
     /**
      * Begins a cross-group transaction on its coordinator, which votes on its own operations first.
-     * If it votes no, no other group learns of it. The caller has checked permissions and locks.
+     * If the coordinator votes no, no other group learns of the transaction. The caller has checked
+     * permissions and locks.
      */
     Outcome begin(
             Command.MultiTxn txn,

@@ -28,9 +28,9 @@ final class MessageSender {
     }
 
     /**
-     * Refutes a suspicion of this member by raising its incarnation number above the one in the
-     * suspicion, unless it is higher already. A restarted member recovers its number this way, so
-     * the number need not be persisted.
+     * Refutes a suspicion that this member has failed. Raises this member's incarnation number
+     * above the suspicion's number, unless it is already higher. A restarted member recovers its
+     * incarnation number this way, so the number need not be persisted.
      */
     boolean refute(MemberUpdate update) {
         if (!update.isAccusation() || own.isLaterThan(update)) return false;

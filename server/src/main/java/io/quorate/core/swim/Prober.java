@@ -25,8 +25,8 @@ final class Prober {
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
-     * A probe without an ack so far. {@code update} is the target's state when the probe began. If
-     * the probe fails, only the target's incarnation in {@code update} is suspected.
+     * A probe without an ack so far. {@code update} is the target's state when the probe began. A
+     * failed probe suspects only the incarnation in that state, not a later one.
      */
     private record PendingProbe(Probe probe, MemberState target, MemberUpdate update) {}
 
@@ -66,8 +66,8 @@ final class Prober {
     }
 
     /**
-     * Whether a member must be probed. While no member is suspected, recent traffic from it can
-     * replace the probe as proof that it is alive.
+     * Whether the target must be probed. While no member is suspected, recent traffic from the
+     * target can replace the probe as proof that the target is alive.
      */
     private boolean needsProbe(MemberState target, List<NodeId> activePeers) {
         boolean isWell =

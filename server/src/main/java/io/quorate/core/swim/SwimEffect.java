@@ -8,7 +8,7 @@ public sealed interface SwimEffect {
     /** Send a message over the given transport. Drop the message if that transport is closed. */
     record Send(SwimMessage message, SwimTransport transport) implements SwimEffect {}
 
-    /** A member's liveness has changed. It is UNKNOWN at first, and again after its removal. */
+    /** A member's liveness has changed. A member that was just added or removed is UNKNOWN. */
     record LivenessChanged(NodeId member, MemberLiveness before, MemberLiveness now)
             implements SwimEffect {}
 }

@@ -8,13 +8,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One member's view of the others at one moment.
+ * This member's view of the other members at one moment.
  *
- * @param liveness the liveness of each member that it probes
- * @param byDatagram the members that acknowledge its datagrams
- * @param localHealthScore from 0 to 8: by how many periods it extends each probe's timeout, because
- *     it is slow itself
- * @param refutations how often it has refuted an accusation
+ * @param liveness the liveness of each member that this member probes
+ * @param byDatagram the members that acknowledge this member's datagrams
+ * @param localHealthScore from 0 to 8: the number of protocol periods that this member adds to each
+ *     probe's timeout, because this member is itself slow
+ * @param refutations how often this member has refuted a suspicion that it is down
  */
 public record SwimStatus(
         SortedMap<NodeId, MemberLiveness> liveness,

@@ -13,7 +13,7 @@ import java.util.SortedSet;
  */
 public final class Quorums {
 
-    /** A quorum's use. The smaller the commit quorum, the larger the election quorum must be. */
+    /** What a quorum is for. A smaller commit quorum requires a larger election quorum. */
     public enum Purpose {
         ELECT,
         COMMIT,

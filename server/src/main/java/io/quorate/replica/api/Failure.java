@@ -40,7 +40,7 @@ public sealed interface Failure {
     /** The command exceeds the size limits of the group's current cluster version. */
     record VersionTooOld() implements Failure {}
 
-    /** A cross-group transaction kept a key locked for as long as the request could wait. */
+    /** The request gave up waiting for a key that a cross-group transaction has locked. */
     record KeyLocked() implements Failure {}
 
     /** The disk is full, so the journal has no space. */
@@ -49,7 +49,7 @@ public sealed interface Failure {
     /** A failure because members' states differ, or because a state on disk is corrupt. */
     sealed interface DigestFailure extends Failure {}
 
-    /** This node's state is corrupt. The node does not serve it, and is replacing it. */
+    /** This node's state is corrupt. The node is replacing that state, and does not serve it. */
     record StateCorrupt() implements DigestFailure {}
 
     /** The members' states have diverged, and no majority shows which one is right. */

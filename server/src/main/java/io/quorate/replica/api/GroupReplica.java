@@ -18,8 +18,8 @@ public interface GroupReplica {
 
     /**
      * When the replica needs its next {@link ReplicaInput.Tick}, on the event loop's clock. The
-     * loop asks after each call of {@code turn}. It passes a tick to the first call, and to every
-     * call at or after this time. An early tick does no harm.
+     * loop asks for this time after each call of {@code turn}. The first call of that method gets a
+     * tick, and so does every call at or after this time. An early tick does no harm.
      */
     long wakeNanos();
 

@@ -16,12 +16,15 @@ public interface ReadCallback {
     /** The replica could not serve the read at the required consistency. */
     void failed(Failure failure);
 
-    /** A linearizable read's keys. The read waits while a cross-group transaction locks any. */
+    /**
+     * The keys of a linearizable read. The read waits while a cross-group transaction has locked
+     * any of these keys.
+     */
     default Optional<KeySpan> keys() {
         return Optional.empty();
     }
 
-    /** Builds a callback from two functions. Its read does not wait for transactions' locks. */
+    /** Builds a callback from two functions, for a read that never waits for transaction locks. */
     static ReadCallback of(
             BiConsumer<KeyValueMachine, ReplicaPosition> onServe, Consumer<Failure> onFailure) {
         return of(Optional.empty(), onServe, onFailure);

@@ -5,7 +5,7 @@ import io.quorate.core.engine.PeerMessage;
 /** The health of one member's replica of a group: its worst problem, if it has any. */
 public enum ReplicaHealth {
     FIT("is fit"),
-    /** The replicas have diverged. That is a fault of the whole group, so this member may lead. */
+    /** The replicas have diverged. This member may still lead: the whole group is affected. */
     DIVIDED("has found that the members' data differs"),
     BEHIND("is catching up"),
     STORE_STALLED("has a store that takes no writes"),

@@ -37,8 +37,8 @@ public sealed interface ReplicaInput {
     sealed interface ForRing extends ReplicaInput {}
 
     /**
-     * Drops an input that reached the wrong kind of replica: a ring's instead of a consensus
-     * group's, or the reverse. If the input is a request, it fails.
+     * Drops an input that reached the wrong kind of replica, such as an input for a consensus group
+     * that reached a ring (quorum keyspace). If the input is a request, the request fails.
      */
     default void discard() {
         if (this instanceof Request request) request.refuse(new Failure.NoState());

@@ -2,7 +2,7 @@ package io.quorate.replica.api;
 
 import io.quorate.core.dynamo.api.RingReply;
 
-/** The callback for a call to a quorum keyspace. One method is called once, on the loop. */
+/** The callback for a call to a quorum keyspace. Gets exactly one result, on the event loop. */
 public interface RingCallback {
 
     /** Receives the quorum keyspace's response. */

@@ -49,7 +49,7 @@ public final class CorruptionChecker implements Timed {
         /** Requests from a member a snapshot that ends after the last entry applied here. */
         void requestState(NodeId member);
 
-        /** The log index of the snapshot that the state at startup came from; 0 if none. */
+        /** The log index of the last snapshot installed before this node started; 0 if none. */
         long initialSnapshotIndex();
 
         boolean isReceiving();
@@ -141,9 +141,9 @@ public final class CorruptionChecker implements Timed {
         this.confirmThrottle = new Throttle(limits.periodNanos());
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
-        // Act on the stored result of a corruption check only if the last applied entry produced
-        // it. A corrupt replica stops applying entries. So if later entries were applied, a healthy
-        // member's snapshot has already replaced the state.
+        // Act on the stored result of a corruption check only if that check was the last applied
+        // entry. A corrupt replica stops applying entries. So if later entries were applied, a
+        // healthy member's snapshot has already replaced the corrupt state.
         if (state.isJustCompared()) applyVerdict();
     }
 
@@ -290,18 +290,19 @@ public final class CorruptionChecker implements Timed {
         requestThrottle.reset();
         applyVerdict();
         if (wasHealthy && !isHealthy()) quarantine();
-        // Report no digest while this state is waiting to be replaced by a snapshot. If that
-        // happened before the report commits, the new state would be judged by the old digest.
+        // Report no digest while this state waits to be replaced by a snapshot. If the snapshot
+        // were installed before the report commits, the new state would be judged by the old
+        // digest.
         if (!awaitsReplacement()) sendReport(index);
         notifyWaiters();
     }
 
     /**
-     * Acts on a comparison of state digests that found this node corrupt. If a majority has another
-     * digest, this node must copy that majority's state. If there is no such majority, this node
-     * has itself reported corrupt rows, perhaps before a restart. The node then stays suspect until
-     * a scrub has checked the rows. A comparison from before the last snapshot install is ignored,
-     * because it describes the replaced state.
+     * Acts if the last comparison of state digests found this node corrupt. If a majority agrees on
+     * another digest, this node must copy that majority's state. Otherwise the verdict came from
+     * this node's own report of corrupt rows, perhaps before a restart. The rows then stay suspect
+     * until a scrub has checked them. A comparison from before the last snapshot install is
+     * ignored, because it describes the replaced state.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))

@@ -12,8 +12,8 @@ public sealed interface DigestEvent {
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
     /**
-     * This node's state is corrupt and quarantined: the node no longer serves it. The members in
-     * {@code majority} can supply a correct state; it is empty if they are unknown.
+     * This node's state is corrupt and quarantined: the node no longer serves it. {@code majority}
+     * lists the members that can supply a correct state, or is empty if none are known.
      */
     record Quarantined(SortedSet<NodeId> majority) implements DigestEvent {}
 

@@ -26,9 +26,10 @@ final class RepairSources {
     }
 
     /**
-     * Whether a member's snapshot may replace the corrupt state. Normally the member must be in
-     * {@code majority}. If all those members were removed, the leader is accepted instead. That
-     * leader stays accepted after its term ends, because its snapshot may still be on the way.
+     * Whether a member's snapshot may replace this node's corrupt state. Normally the member must
+     * be in {@code majority}. If all members of {@code majority} were removed, the leader's
+     * snapshot is accepted instead, even after that leader's term ends: the snapshot may still be
+     * on the way.
      */
     boolean accepts(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);

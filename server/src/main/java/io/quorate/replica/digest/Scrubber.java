@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class Scrubber implements Timed {
 
-    /** The bytes per scrub step, rounded up to a whole row. Other disk work waits meanwhile. */
+    /** The bytes that a scrub step reads, rounded up to a row. Other disk work waits meanwhile. */
     static final int STEP_BYTES = 128 << 10;
 
     /** How often a waiting group checks for a free scrub slot. */

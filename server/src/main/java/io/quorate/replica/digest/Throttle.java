@@ -29,9 +29,9 @@ final class Throttle {
     }
 
     /**
-     * Sets the timer to when the action may next run. While the action is throttled, this sets the
-     * timer without asking {@code isWanted} whether the action needs to run. One needless wake-up
-     * is cheaper than asking in every event loop iteration.
+     * Sets the timer to when the action may next run. While the action is throttled, the timer is
+     * set even if the action has nothing to do: one needless wake-up is cheaper than calling {@code
+     * isWanted} in every event loop iteration.
      */
     void arm(Alarm alarm, BooleanSupplier isWanted) {
         if (isWithinPeriod(alarm.nowNanos())) alarm.at(lastNanos + periodNanos);

@@ -157,7 +157,7 @@ public final class RedoRecord {
 
     /**
      * Visits the rows that a redo record changes, by store key; a deleted row is passed as empty.
-     * Runs {@code cleared} where the record deletes all rows.
+     * If the record deletes all rows, runs {@code cleared} at that point in the sequence.
      */
     static void forEachRow(Bytes redo, BiConsumer<Bytes, Optional<Bytes>> each, Runnable cleared) {
         var from = new RowReader(redo, "an entry of a ring");

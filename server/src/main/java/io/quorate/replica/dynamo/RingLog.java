@@ -89,7 +89,7 @@ final class RingLog {
 
     /**
      * Whether the journal has lost entries. If so, the next entry must record the loss in the
-     * replica's own state, because the journal forgets the loss once that entry is written.
+     * replica's own state, because writing that entry also marks the journal as repaired.
      */
     boolean hasHole() {
         return hasHole;

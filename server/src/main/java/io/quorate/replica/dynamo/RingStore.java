@@ -43,8 +43,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Reads a ring's rows from a store, as {@link RingStoreLayout} places them. Every write reads its
- * row on every replica, so single rows are cached. Scans, and so scrubs, always read the store.
+ * Reads a quorum keyspace's rows from a store, in the layout of {@link RingStoreLayout}. Single
+ * rows are cached, because every replica reads a row before each write to it. Scans bypass the
+ * cache, so scrubs (corruption scans) always read the store.
  */
 public final class RingStore implements RowStore {
 
@@ -79,8 +80,8 @@ public final class RingStore implements RowStore {
     }
 
     /**
-     * Initializes a store from a backup as the first state of a restored ring. Returns false if the
-     * store refuses the write for now.
+     * Turns a store that was copied from a backup into the initial state of the restored quorum
+     * keyspace. Returns false if the store refuses the write for now.
      */
     public static boolean restore(Store store, Ring restored, NodeId self) {
         RingMetadata saved =

@@ -62,7 +62,7 @@ public final class HistoryPurger implements Timed {
         return !isReading && removed < state.compactedRevision();
     }
 
-    /** Deletes a page of old rows, unless a snapshot has replaced the state since it was read. */
+    /** Deletes a page of old rows, unless a snapshot was installed after the page was read. */
     public void onPageRead(PurgePageResult read) {
         isReading = false;
         if (read.installs() != installs || read.page().isEmpty()) return;

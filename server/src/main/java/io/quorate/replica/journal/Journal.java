@@ -189,10 +189,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Checks that these records truncate no applied entries that the replica has already released
-     * for deletion. Call it when the records arrive, not when they are written. While the records
-     * wait for disk space, the replica may apply more entries, and a later check would fail
-     * wrongly.
+     * Checks that these records do not truncate applied entries that the replica has already
+     * released for deletion. Call this method when the records arrive, not when they are written.
+     * While the records wait for disk space, the replica may apply more entries, and a later check
+     * would then reject valid records.
      */
     public void requireMayTruncate(GroupId group, List<JournalRecord> records) {
         groups.of(group).requireMayTruncate(group, records);
@@ -256,8 +256,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Starts the next segment. It is renamed into the journal only after its header and first batch
-     * are fsynced, and only then is the old segment marked as full.
+     * Starts the next segment. First its header and first batch are fsynced. Then the file is
+     * renamed into the journal. Only after that is the old segment marked as full.
      */
     private void roll() throws IOException {
         SpareSegment next = spare != null ? spare : ownAllocator.prepare();

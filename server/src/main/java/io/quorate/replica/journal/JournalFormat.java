@@ -122,7 +122,10 @@ final class JournalFormat {
      */
     static final byte OLDEST_SEGMENT = 5;
 
-    /** A record that restarts a group's log after an entry. Body: its index (8) and term (8). */
+    /**
+     * A record that restarts a group's log after a given entry. Its body is that entry's index and
+     * term, 8 bytes each.
+     */
     static final byte REBASE = 6;
 
     /**
@@ -156,8 +159,8 @@ final class JournalFormat {
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
     /**
-     * How long a node is assumed to have promised not to vote when it granted a leader lease, if
-     * the journal record gives no duration. Equals the usual election timeout.
+     * The assumed duration of a leader lease whose journal record gives none. A node that granted
+     * the lease has promised not to vote for this long. Equals the usual election timeout.
      */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
@@ -184,9 +187,9 @@ final class JournalFormat {
     }
 
     /**
-     * Encodes a duration for the {@link #RECORD_QUIET} field, rounding up. It is the duration of
-     * the leader leases that this node may have granted. While such a lease lasts, the node votes
-     * for no other leader.
+     * Encodes a leader lease duration for the {@link #RECORD_QUIET} field, rounding up. This node
+     * may have granted leases of that duration. While such a lease lasts, the node votes for no
+     * other leader.
      *
      * @param quietNanos the duration; at most an hour and a half
      */
@@ -235,7 +238,7 @@ final class JournalFormat {
         return bytes;
     }
 
-    /** A record's encoded size in bytes. For a record of log entries, the sum of their sizes. */
+    /** A record's encoded size in bytes. A record of log entries counts only those entries. */
     static long recordsBytes(JournalRecord durable) {
         return switch (durable) {
             case JournalRecord.Rebased _ -> RECORD_HEADER_BYTES + 16;

@@ -97,8 +97,8 @@ final class JournalIndex {
     }
 
     /**
-     * Whether the journal is new, with no record of any group. This is not checked per group,
-     * because a new group may install a snapshot before its first record is durable.
+     * Whether the journal is new, with no record of any group. One group's lack of records proves
+     * nothing, because a new group may install a snapshot before its first record is durable.
      */
     boolean isBlank() {
         return highestRound == 0

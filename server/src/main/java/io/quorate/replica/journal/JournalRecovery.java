@@ -286,9 +286,9 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails if the oldest segment that the journal still needs is missing. A journal record says
-     * which segment that is. If that record is lost too, recovery does not fail, but treats the
-     * whole log as lost.
+     * Fails if the oldest segment that the journal still needs is missing. A journal record names
+     * that segment. If the record is lost too, this check passes, and recovery treats the whole log
+     * as lost.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;
@@ -299,8 +299,9 @@ final class JournalRecovery {
 
     /**
      * Removes the temporary files, torn tail and obsolete segments that a power cut has left. Runs
-     * after all checks have passed. Segments are deleted last, because the record that made them
-     * obsolete may not be on disk until repairing the tail has rewritten the last batch.
+     * after all checks have passed. Segments are deleted last: the record that made them obsolete
+     * may be in the last batch, which is surely on disk only after the tail's repair has rewritten
+     * it.
      */
     private void cleanUp() throws IOException {
         for (String tempFile : tempFiles) disk.delete(tempFile);

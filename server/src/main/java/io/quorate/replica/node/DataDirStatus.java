@@ -25,8 +25,8 @@ public sealed interface DataDirStatus {
     record Unconfirmed() implements DataDirStatus {}
 
     /**
-     * Another member refused this node, because it knows the node by a different data directory.
-     * This shows that the node has lost its disk, with its votes and its log.
+     * Another member refused this node, because that member remembers a different data directory id
+     * for it. So this node has lost its disk, and with it its votes and its log.
      */
     record Refused(NodeId by) implements DataDirStatus {}
 }

@@ -60,8 +60,8 @@ final class DiskWatchdog {
     }
 
     /**
-     * Counts a missed check if writes have waited a whole check interval for an fsync. A call
-     * before the interval has passed counts nothing.
+     * Counts a missed check if writes have waited a whole check interval for an fsync. Calling this
+     * method more often is harmless: it counts at most one miss per interval.
      */
     void check(long nowNanos) {
         if (waiting.isEmpty()) {

@@ -44,8 +44,8 @@ public final class GroupReconciler {
          * Persists the keyspace directory (the routing table). Then starts and stops replicas until
          * this node's groups and rings match the directory exactly. This may take a while.
          *
-         * @param epoch group 1's count of restores and disaster failovers; a new group starts in
-         *     this epoch
+         * @param epoch the number of restores and disaster failovers, as counted by the metadata
+         *     group (group 1). A new group starts in this epoch
          */
         void follow(Directory directory, long epoch);
 
@@ -66,7 +66,7 @@ public final class GroupReconciler {
     private final TxnDriver txns = new TxnDriver(new TxnHost());
     private final NodeId self;
 
-    /** The groups, newest first. Balancing leaders in this order disturbs the fewest clients. */
+    /** The groups, newest first. Moving the newest groups' leaders disturbs the fewest clients. */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
 

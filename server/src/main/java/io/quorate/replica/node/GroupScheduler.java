@@ -93,7 +93,7 @@ public final class GroupScheduler implements Mailboxes {
         this.turnDurations = turnDurations;
     }
 
-    /** Wraps the journal to detect a hanging disk, which all replicas are then told about. */
+    /** Wraps the journal to detect a hanging disk. All replicas are notified if the disk hangs. */
     public JournalPort watched(JournalPort journal) {
         return request -> {
             if (request instanceof Request.Persist(GroupId group, Effect.Persist persist))

@@ -68,9 +68,9 @@ public final class LostDiskGuard {
     }
 
     /**
-     * A node with a new data directory stays isolated until all members have accepted that
-     * directory. This method ends the isolation once the wait for unresponsive members has timed
-     * out.
+     * Ends this node's isolation if the wait for unresponsive members has timed out. Without this
+     * timeout, a node with a new data directory would stay isolated until all members have accepted
+     * that directory.
      */
     public void tick(long nowNanos) {
         if (!(status instanceof DataDirStatus.New) || firstAcceptedNanos.isEmpty()) return;
@@ -113,8 +113,9 @@ public final class LostDiskGuard {
 
     /**
      * Handles a peer's report that this node was removed from the cluster. If this node's own log
-     * does not show the removal, the node must have lost its disk, so it stays out of the cluster.
-     * If it took part, members that also lost their disks could elect it and form a second cluster.
+     * does not show the removal, the node must have lost its disk. The node then stays out of the
+     * cluster. Otherwise, members that also lost their disks could elect it and form a second
+     * cluster.
      */
     public void removed(NodeId by) {
         if (!members.isRemoved(self)) refused(by);

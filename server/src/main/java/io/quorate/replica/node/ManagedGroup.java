@@ -116,8 +116,8 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         candidates.removeIf(
                 it -> cluster.isRemoved(it) || !mayTransferTo(it) || !connected.contains(it));
         if (candidates.isEmpty()) return;
-        // Try another candidate each time, because a candidate may have been removed from the
-        // cluster without knowing it.
+        // Rotate through the candidates, because one of them may have been removed from the cluster
+        // without having learned of its removal.
         transferLeadership(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
     }
 

@@ -153,8 +153,8 @@ public final class RingReconciler {
     }
 
     /**
-     * Proposes a change to a ring (replica set) that the local replica asks for. If this node does
-     * not lead group 1, the metadata group, it forwards the change to the leader.
+     * Proposes a change that the local replica wants made to its ring (replica set). If this node
+     * does not lead the metadata group, it forwards the change to that group's leader.
      */
     public void requestChange(GroupId ring, RingChange change) {
         EngineView engineView = groups.first().engine.view();
@@ -168,7 +168,7 @@ public final class RingReconciler {
         ManagedGroup firstGroup = groups.first();
         var command = new Command.ChangeRing(ring, change);
         Directory current = firstGroup.state.directory();
-        // Place no replica on a new member until group 1's log records that member's zone.
+        // Place no replica on a new member until the metadata group has recorded its zone.
         if (!current.zones().equals(groups.zones())) return;
         // Wait while the local replica has a newer ring version than the metadata group (group 1).
         // Otherwise that group would give one version number to two ring configurations.

@@ -40,8 +40,8 @@ public final class StartupGate {
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
-        // The metadata group has just caught up, so a majority of nodes is up. Only now can other
-        // groups elect leaders, so restart the timeouts for which startup waits for those groups.
+        // The metadata group has just caught up, so a majority of nodes is up. Other groups could
+        // not elect leaders before now, so restart the timeout of the wait for each of them.
         if (all.get(GroupId.FIRST) == Progress.CAUGHT_UP && caughtUp.add(GroupId.FIRST)) {
             unavailableSinceNanos.clear();
         }

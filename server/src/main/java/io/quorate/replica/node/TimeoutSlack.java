@@ -32,7 +32,7 @@ final class TimeoutSlack {
 
     static final long HALF_LIFE_NANOS = 15_000_000_000L;
 
-    /** The shortest delay that counts as a process pause: enough to trigger a normal election. */
+    /** The shortest event loop delay that counts as a process pause: it can cause an election. */
     private static final long PAUSE_NANOS_MIN = 300_000_000;
 
     private long pauses;
@@ -61,7 +61,7 @@ final class TimeoutSlack {
         return pauses;
     }
 
-    /** Called when a group's election timeout fires. Extends it if it also fired shortly before. */
+    /** Called when a group's election timeout fires. If it fired recently too, adds more slack. */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

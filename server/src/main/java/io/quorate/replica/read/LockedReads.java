@@ -21,8 +21,8 @@ final class LockedReads implements Timed {
     static final long WAIT_NANOS_MAX = 750_000_000;
 
     /**
-     * While reads are blocked by locks, a {@link ReadBarrier} is sent at this interval. It asks the
-     * leader to delay new locks on a read's keys.
+     * While reads are blocked by locks, a {@link ReadBarrier} is sent at this interval. The barrier
+     * asks the leader to delay new locks on a blocked read's keys.
      */
     static final long BARRIER_NANOS = 20_000_000;
 

@@ -26,8 +26,8 @@ public record Manifest(LogId applied, long revision, List<SnapshotFile> files) {
     private static final int FILE_BYTES = Short.BYTES + Long.BYTES + ContentHash.BYTES;
 
     /**
-     * @throws IllegalArgumentException if it names no entry, has no files or too many, or has two
-     *     files with the same name
+     * @throws IllegalArgumentException if the snapshot's log index, term or revision is invalid, if
+     *     it has no files or too many, or if two files have the same name
      */
     public Manifest {
         files = List.copyOf(files);

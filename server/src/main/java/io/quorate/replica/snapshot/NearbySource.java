@@ -5,17 +5,17 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import java.util.OptionalLong;
 
 /**
- * Lets a snapshot cross the link between two sites only once. A member that gets an offer from
- * another site first asks its neighbors (the members of its own site), and waits while one of them
- * prepares a snapshot. If none has a recent enough state, the first member of the site accepts the
- * offer, and the others wait for it.
+ * Ensures that a snapshot crosses the link between two sites only once. A member that is offered a
+ * snapshot from another site first asks the members of its own site, and waits while one of them
+ * prepares a snapshot. If none has a recent enough state, the site's first member accepts the
+ * remote offer, and the others wait for that member.
  */
 public final class NearbySource {
 
     /**
      * Staggers a site's members, so that they do not all fetch a snapshot from another site at
-     * once. The first member accepts after the sender has repeated its offer this many times. The
-     * second member waits twice as long, and so on.
+     * once. The site's first member accepts a remote snapshot only after it was offered this many
+     * more times. The second member waits twice as long, and so on.
      */
     private static final int OFFERS_PER_RANK = 4;
 
@@ -42,10 +42,11 @@ public final class NearbySource {
 
     /**
      * Records that a member of this site is preparing a snapshot for this node. This node then
-     * makes snapshot offers from other sites wait longer. If such a wait has timed out, this method
-     * does nothing until the node has caught up past the offered snapshot. Otherwise a stuck member
-     * could delay every offer for so long that the leader trims the log entries after the offered
-     * snapshot.
+     * defers snapshot offers from other sites for longer.
+     *
+     * <p>Once an offer has waited its full time, this method does nothing until this node has
+     * caught up past that offer's snapshot. Otherwise a stuck member could delay every offer until
+     * the leader has trimmed the log entries that follow the offered snapshot.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);

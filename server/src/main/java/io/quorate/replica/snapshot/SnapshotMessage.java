@@ -21,8 +21,8 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     /**
-     * Asks a member for a snapshot, either to replace a corrupt state, or to get it from within the
-     * same site instead of from a remote one.
+     * Asks a member for a snapshot. The requester either has a corrupt state to replace, or wants
+     * the snapshot from its own site instead of from a remote site.
      *
      * @param afterIndex the snapshot's index must be greater than this
      */

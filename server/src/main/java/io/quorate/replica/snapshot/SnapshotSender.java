@@ -201,8 +201,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * Whether a receiver must wait for an earlier receiver in the same remote site. The waiting
-     * receiver can then fetch the snapshot from that neighbor.
+     * Whether {@code to} must wait because a node in the same remote site began to receive the
+     * snapshot earlier. After the wait, {@code to} can fetch the snapshot from that nearby node.
      */
     private boolean isQueued(NodeId to) {
         return transfers.keySet().stream()

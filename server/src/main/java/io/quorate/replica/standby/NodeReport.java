@@ -66,9 +66,10 @@ public record NodeReport(
     }
 
     /**
-     * This group's prepared part of a cross-group transaction. If the transaction commits, this
-     * group adds {@code hash} to the {@link TxnTable#checksums checksum} that it keeps for each
-     * group in {@code writers}. Such a checksum covers the transactions that wrote in both groups.
+     * This group's prepared part of a cross-group transaction. For each other group, this group
+     * keeps a {@link TxnTable#checksums checksum} of the transactions that wrote in both. If this
+     * transaction commits, {@code hash} is added to the checksums for the groups in {@code
+     * writers}.
      */
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 

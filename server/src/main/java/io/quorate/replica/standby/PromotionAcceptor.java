@@ -97,9 +97,9 @@ final class PromotionAcceptor {
     }
 
     /**
-     * Whether this node can take part in a site promotion. It must host all groups, without
-     * corruption or lost entries, and must have replayed its log up to the latest keyspace
-     * directory.
+     * Whether this node can take part in a site promotion. The node must host all groups, without
+     * corruption or lost entries. It must also have replayed the metadata group's log up to the
+     * newest version of the keyspace directory that it has seen.
      */
     private boolean isEligible() {
         Directory directory = context.first().state().directory();
@@ -147,8 +147,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // Once this node has promised to join a site promotion, it must not lead. A group's only
-        // voter never steps down, so restart such a node. It does not campaign after the restart.
+        // A node that has promised to join a site promotion must not lead. If it is a group's only
+        // voter, it would never step down. So restart it: after a restart it does not campaign.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

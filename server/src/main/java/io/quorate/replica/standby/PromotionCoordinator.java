@@ -126,8 +126,8 @@ final class PromotionCoordinator {
     private void advance(long nowNanos) {
         long periodNanos = context.config.periodNanos();
         long waitNanos = current instanceof Freeze ? context.sites().timeoutNanos() : 0;
-        // The quorum must include this node. Its stored promise is what keeps it from reusing a
-        // ballot after a restart.
+        // The quorum must include this node, because only the promise on this node's own disk keeps
+        // it from reusing a ballot after a restart.
         if (!replies.containsKey(context.self) || !reports().isQuorum()) {
             if (nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos)
                 fail(whyNoQuorum());

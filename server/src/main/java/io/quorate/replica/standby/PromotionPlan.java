@@ -51,8 +51,8 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
     /**
      * Applies the plan to one group's log, before a voter starts that group. Every voter drops the
      * entries that it does not know to be committed. The source (the node whose log survives) then
-     * appends the new membership. It is safe to repeat after a crash, until the node exchanges
-     * messages.
+     * appends the new membership. After a crash, this method may safely run again, as long as the
+     * node has not yet exchanged messages.
      *
      * @param applied the last entry that the group's state has durably applied
      * @throws IOException also if this node is the source, and has lost the log that it reported

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
 
     /**
-     * The report of the node that has applied most of group 1's log. That log assigns members to
-     * sites, so this report has the newest assignments.
+     * The report of the node with the highest applied index in the metadata group. That group's log
+     * assigns members to sites, so this report has the newest assignments.
      */
     private NodeReport newest() {
         return byNode.get(longest(GroupId.FIRST, byNode.keySet()));

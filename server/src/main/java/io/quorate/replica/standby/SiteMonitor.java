@@ -137,7 +137,7 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /** The latest time T such that {@code time} is at least T for a majority of the site. */
+    /** Given a time for each member of a site, the latest time that a majority has reached. */
     private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
         long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
         return times[times.length - sites.majority(site)];
@@ -151,7 +151,7 @@ final class SiteMonitor {
         return nowNanos >= grantEndNanos;
     }
 
-    /** A node's lag in a group: its disk has all writes older than the result. Empty if unknown. */
+    /** A node's lag in a group, in ms, if known. Its disk has every write older than this lag. */
     Optional<Long> lagMillis(long nowNanos, NodeId node, GroupId group) {
         return lagMillis(nowNanos, asOfNanos(node, group));
     }

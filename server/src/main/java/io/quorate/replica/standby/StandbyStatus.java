@@ -49,8 +49,8 @@ public record StandbyStatus(
     }
 
     /**
-     * @param millis the site's replication lag: a majority of its nodes has every write older than
-     *     this; empty if unknown
+     * @param millis the site's replication lag; empty if unknown. Every write older than this many
+     *     milliseconds is on a majority of the site's nodes
      */
     public record Lag(GroupId group, String keyspace, Optional<Long> millis) {}
 

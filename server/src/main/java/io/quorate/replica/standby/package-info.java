@@ -1,6 +1,7 @@
 /**
  * Standby sites: their lag, the standby timeout, the switchover, the promotion, and the relays
- * between sites. It knows a node only through {@link io.quorate.replica.standby.StandbyHost}. Read
- * {@link io.quorate.replica.standby.StandbyDriver} first.
+ * between sites. This package knows a node only through {@link
+ * io.quorate.replica.standby.StandbyHost}. Read {@link io.quorate.replica.standby.StandbyDriver}
+ * first.
  */
 package io.quorate.replica.standby;

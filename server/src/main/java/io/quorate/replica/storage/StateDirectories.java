@@ -17,12 +17,12 @@ import java.util.OptionalLong;
 
 /**
  * A group's state directories on disk: the live state, the checkpoints that are being sent, and the
- * incoming one. Owned by one thread. Other threads use the stores that it returns as {@link Store}
- * says.
+ * incoming snapshot. Owned by one thread. Other threads may use the returned stores, under the
+ * rules of {@link Store}.
  *
- * <p>A state is live once its marker file is durable, which is written after everything else. If
- * several have markers, the highest number is the live one. So an install is atomic, and a power
- * cut leaves either the old state or the new one, complete.
+ * <p>A state's marker file is written last, and the state is live once that file is durable. If
+ * several states have markers, the one with the highest number is live. So an install is atomic: a
+ * power cut leaves either the complete old state or the complete new one.
  */
 public final class StateDirectories implements AutoCloseable {
 

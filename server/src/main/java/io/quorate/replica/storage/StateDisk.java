@@ -7,7 +7,7 @@ import java.io.IOException;
 /** The parent directory of a group's state directories on this node's disk. */
 public interface StateDisk {
 
-    /** The parent directory itself. Listing it also returns the names of its subdirectories. */
+    /** The parent directory itself. Its listing includes subdirectories as well as files. */
     Disk root();
 
     /** Opens a directory, and durably creates it if it is missing. */

@@ -57,8 +57,8 @@ public enum StateKind {
             return RingStore.durable(store);
         }
 
-        // Report an index of at least 1. An empty keyspace is backed up too, and a snapshot
-        // manifest with index 0 is invalid.
+        // Report an index of at least 1, because a snapshot manifest with index 0 is invalid, and
+        // even an empty keyspace must be backed up.
         @Override
         Summary summary(Store store) {
             long index = Math.max(1, RingStore.applied(store).index());

@@ -77,8 +77,8 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
     }
 
     /**
-     * Queues a task for an incoming snapshot. If it fails, the node keeps its current state and
-     * cancels the install.
+     * Queues a task for an incoming snapshot. If the task fails, the node keeps its current state
+     * and does not install the snapshot.
      */
     private void postIncoming(Bytes snapshot, Cost cost, Work<SnapshotResult> work) {
         post(

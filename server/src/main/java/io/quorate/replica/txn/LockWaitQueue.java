@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * that they do not starve. This cannot deadlock. The earlier requests wait only for transactions
  * that hold locks in this group, and those transactions wait only for higher-numbered groups.
  *
- * <p>A write waits only briefly, so that its caller learns why it failed. If shared locks blocked
- * the write, a retry inherits the write's position in the queue. Otherwise overlapping shared locks
- * could starve the write.
+ * <p>A write fails after a short wait, so that its caller gets the reason before timing out. If
+ * shared locks blocked the write, a retry inherits the write's position in the queue. Without that
+ * rule, overlapping shared locks could starve the write.
  */
 public final class LockWaitQueue {
 
@@ -45,8 +45,8 @@ public final class LockWaitQueue {
     private static final int LEASE_KEYS_MAX = 512;
 
     /**
-     * How long a keyspace deletion may wait until its group has finished and cleaned up all
-     * cross-group transactions. The limit is high, because the cleanup takes several log entries.
+     * How long a keyspace deletion may wait for its group to finish and clean up all cross-group
+     * transactions. The wait is long, because the cleanup takes several log entries.
      */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
 
@@ -75,8 +75,8 @@ public final class LockWaitQueue {
     private final LockSet proposed = new LockSet();
 
     /**
-     * Queue positions reserved for refused writes, so that a retry does not lose its turn. Maps a
-     * write's keys to the time at which its reservation ends.
+     * Queue positions reserved for refused writes, so that a retry does not start at the back. Maps
+     * a write's keys to the time at which the write's reservation ends.
      */
     private final Map<Footprint, Long> places = new LinkedHashMap<>();
 

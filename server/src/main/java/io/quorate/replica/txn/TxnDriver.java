@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs two-phase commit on one node. It proposes the steps of the {@link TxnPlanner} in the groups
- * that the node leads, and responds to the callers whose transactions are complete. The loop owns
- * it.
+ * that the node leads, and responds to the callers whose transactions are complete. Only the event
+ * loop may use this class.
  */
 public final class TxnDriver {
 
@@ -79,7 +79,7 @@ public final class TxnDriver {
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /** Steps applied or failed since the last tick. No retry happens before the next tick. */
+        /** The steps that ended since the last tick. None is proposed again until the next tick. */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -150,8 +150,8 @@ public final class TxnDriver {
 
     /**
      * Stops a group from starting cross-group transactions on this node for a time. Replaces any
-     * earlier pause. Returns the number of incomplete transactions that the group coordinates.
-     * Transactions whose first log entry is not yet applied count together as one.
+     * earlier pause. Returns the number of incomplete transactions that the group coordinates. That
+     * number is one higher if any transactions still wait for their first log entry to be applied.
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);

@@ -143,8 +143,8 @@ final class TxnPlanner {
     }
 
     /**
-     * The response to a committed or aborted transaction. If it committed but this node lacks some
-     * group's results, the response says only that the transaction took effect.
+     * The client's response for a committed or aborted transaction. If the transaction committed
+     * but this node lacks some group's results, the response says only that it took effect.
      */
     Outcome response(Transaction txn) {
         if (txn.decision().orElseThrow() instanceof Decision.Abort(Outcome response))
@@ -183,8 +183,8 @@ final class TxnPlanner {
      * per coordinator. Only the coordinator finishes a transaction: a participant never aborts by
      * itself, however long the coordinator is silent.
      *
-     * @param worthIt whether a record is worth a log entry. If one is, the entry drops the records
-     *     of all finished transactions of that coordinator
+     * @param worthIt whether dropping a record is worth a log entry. If any record passes this
+     *     test, the entry drops the records of all finished transactions with the same coordinator
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();
@@ -202,9 +202,9 @@ final class TxnPlanner {
     }
 
     /**
-     * The transactions that the coordinator of {@code id} still has open with this participant.
-     * Empty unless this node knows that transaction {@code id} is closed, which means aborted, or
-     * finished by every group.
+     * If this node knows that transaction {@code id} is closed, returns the transactions that its
+     * coordinator still has open with {@code participant}. Otherwise returns empty. A transaction
+     * is closed once it is aborted, or finished by every group.
      */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);

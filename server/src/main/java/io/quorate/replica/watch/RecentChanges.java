@@ -92,7 +92,7 @@ final class RecentChanges {
         return buffer[first + position & buffer.length - 1];
     }
 
-    /** The position of the first change that is not before this one; the size if there is none. */
+    /** The index of the first change at or after {@code from}; the buffer's size if none is. */
     int position(ChangeId from) {
         int low = 0;
         int high = size;

@@ -47,7 +47,7 @@ final class Watcher {
     /** The last revision to deliver. Unlimited until the user loses read permission on the keys. */
     long lastRevision = Long.MAX_VALUE;
 
-    /** Whether the watch must be sent a message, if only a progress notification without events. */
+    /** Whether the watch must be sent a message, even an empty one that only reports progress. */
     boolean needsProgress = true;
 
     /** When a progress notification is due, unless the watch gets another message first. */

@@ -56,7 +56,10 @@ public final class DataTypeCheck {
         return check(history, copies, true);
     }
 
-    /** Checks that a set has an element exactly when some add of it was not seen by any removal. */
+    /**
+     * Checks that sets are observed-remove sets: an element is present if and only if it has an add
+     * that no removal has seen.
+     */
     public static Verdict ofSets(Collection<Access> history, int copies) {
         return check(history, copies, false);
     }
@@ -122,9 +125,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Whether a read of a counter may legally include increments that the given delete removed.
-     * That is legal if the read may have seen a write (an increment or another delete) concurrent
-     * with the delete. Such a write can bring back a replica's count from before the delete.
+     * Whether a counter read may legally include increments that the given delete removed. The read
+     * may do so if it may have seen an increment, or another delete, that is concurrent with the
+     * given delete. Such a concurrent write can bring back a replica's old count.
      */
     private boolean isOverruled(Access delete, Access read) {
         if (!isCounter) return false;

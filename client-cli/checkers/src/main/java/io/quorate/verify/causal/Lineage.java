@@ -29,7 +29,7 @@ final class Lineage {
         return accesses;
     }
 
-    /** The put that stored a value, if it began early enough for the read to see it. */
+    /** The put that stored a value; empty if there is none, or it began after the read ended. */
     Optional<Access> source(String value, Access read) {
         return Optional.ofNullable(puts.get(value))
                 .filter(put -> put.begunNanos() <= read.endedNanos());
@@ -45,9 +45,9 @@ final class Lineage {
     }
 
     /**
-     * The values known to be overwritten once this operation is done. They include every ancestor
-     * of the values that the operation saw. For a write, they also include the seen values
-     * themselves.
+     * The values known to be overwritten once this operation is done. If the operation saw a value,
+     * they include every value that this one replaced, directly or indirectly. If the operation is
+     * a write, they also include the values that it saw.
      */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());

@@ -30,8 +30,8 @@ public enum Promise {
      * Whether this consistency guarantee requires {@code read} to reflect {@code other}, an
      * earlier, completed operation on the same key.
      *
-     * @param observedNanos the reader's session may have seen puts from {@code other}'s session.
-     *     This is the time at which the latest of those puts began
+     * @param observedNanos the start time of the latest put that {@code other}'s session made and
+     *     that the reader's session may have seen
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

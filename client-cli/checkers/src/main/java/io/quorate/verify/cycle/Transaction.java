@@ -60,7 +60,7 @@ record Transaction(Operation operation, List<Step> steps) {
                 .toList();
     }
 
-    /** The reads of lists that this transaction has not read or written before. */
+    /** The reads that are this transaction's first access to their list. */
     List<Step.Reads> readsOfOthers() {
         Set<String> used = new HashSet<>();
         List<Step.Reads> reads = new ArrayList<>();

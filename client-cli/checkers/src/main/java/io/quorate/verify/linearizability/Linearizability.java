@@ -95,9 +95,9 @@ public final class Linearizability {
     }
 
     /**
-     * Checks one key, including the part of each range or transaction that concerns it. {@code
-     * narrowed} shortens an operation's interval between call and response, if more is known about
-     * when it took effect.
+     * Checks one key, including the part of each range read or transaction that touches the key.
+     * {@code narrowed} shortens an operation's interval between call and response, if more is known
+     * about when the operation took effect.
      */
     public static Verdict check(History history, String key, UnaryOperator<Operation> narrowed) {
         List<Operation> operations = Keys.split(history).getOrDefault(key, List.of());

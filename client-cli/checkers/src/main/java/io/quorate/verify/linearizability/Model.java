@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The sequential specification of one object: how each operation changes its state, and which
- * responses are possible there. The state {@code S} is immutable, with equality by value.
+ * The sequential specification of one object: how each operation changes the object's state, and
+ * which responses are possible in each state. A state {@code S} is immutable and compared by value.
  */
 public interface Model<S> {
 
@@ -34,8 +34,8 @@ public interface Model<S> {
     Optional<String> nameNeeded(Operation operation);
 
     /**
-     * A write's mark: the value by which later responses show that it took effect, such as the
-     * element of an append. Empty if responses cannot show that.
+     * The value that reveals in later responses that this write took effect, such as the element
+     * that an append adds. Empty if no response can reveal the write.
      */
     Optional<String> mark(Operation operation);
 

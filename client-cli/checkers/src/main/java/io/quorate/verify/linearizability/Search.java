@@ -14,20 +14,21 @@ import java.util.Set;
 
 /**
  * Searches for an order of a {@link Problem}'s operations that its model allows, as Wing and Gong
- * do: it takes any operation that no other one must precede, continues with the rest, and
- * backtracks if that fails. The calls and returns form a linked list, from which the search removes
- * the operations that it has placed. The next operation is one whose call comes before the first
- * return in the list. Lowe's addition: the search remembers each combination of placed operations
- * and state, and tries it only once.
+ * do. The search places any operation that need not wait for another, continues with the rest, and
+ * backtracks if that fails. The calls and returns form a linked list, from which placed operations
+ * are removed. The next operation is one whose call comes before the first return in the list.
+ * Lowe's addition: the search remembers each combination of placed operations and state, and tries
+ * it only once.
  *
  * <p>An operation that changes nothing is placed as early as possible. Delaying it would gain
- * nothing, so the search never revisits that choice. The search skips an operation that permanently
- * leaves a state that another operation still needs.
+ * nothing, so the search never revisits that choice. If an unplaced operation still needs the
+ * current state, the search skips any operation after which that state can never return.
  *
  * <p>Open operations (writes with an unknown outcome) may take effect late or never. The search
  * tries them after the bound (completed) ones, and only right before an operation that needs them.
- * Of equal open operations, the one that was invoked first goes first, because it could take the
- * other's place. Without this rule, a history with many unknown outcomes could not be decided.
+ * Equal open operations are placed in the order of invocation, because the earlier one can always
+ * stand in for the later one. Without this rule, a history with many unknown outcomes could not be
+ * decided.
  */
 final class Search<S> {
 
@@ -39,8 +40,8 @@ final class Search<S> {
 
     /**
      * A state of the search. {@code placed} has the operations linearized so far, and {@code state}
-     * is the model's state after them. {@code lastOpen} is the last of these operations, if its
-     * outcome is unknown.
+     * is the model's state after them. {@code lastOpen} identifies the operation linearized last,
+     * but only if that operation's outcome is unknown.
      */
     @SuppressWarnings("ArrayRecordComponent") // equals and hashCode read its elements
     private record Configuration(long[] placed, Object state, int lastOpen) {
@@ -236,11 +237,11 @@ final class Search<S> {
     }
 
     /**
-     * Whether the search can skip the order "{@code open}, then {@code next}". {@code open} is a
-     * write with an unknown outcome. The order is redundant if {@code next} is also valid without
-     * that write, and either overwrites the write or commutes with it. The branch that tries {@code
-     * next} first then reaches the same state. If both are commuting writes with unknown outcomes,
-     * only the order of their invocations is tried.
+     * Whether the search can skip placing {@code next} right after {@code open}, a write with an
+     * unknown outcome. It can if {@code next} is also valid without {@code open}, and either
+     * overwrites {@code open} or commutes with it. The search then reaches the same state by
+     * placing {@code next} first. Two commuting writes that both have unknown outcomes are tried
+     * only in the order of their invocation.
      */
     private boolean couldPrecede(int open, int next, S after) {
         steps++;

@@ -24,9 +24,9 @@ import java.util.Map;
 final class IntervalNarrower {
 
     /**
-     * An operation's sort key: its revision, then its rank. The write that created the revision has
-     * rank 0. A read at that revision has rank 1. A write whose own revision is unknown has rank 2
-     * if it began after a client saw this revision.
+     * An operation's sort key: a revision, then a rank. The write that created the revision has
+     * rank 0, and a read at that revision has rank 1. A write whose revision is unknown gets rank
+     * 2, and the highest revision that any client saw before the write began.
      */
     private record Place(int id, long revision, int rank) {}
 

@@ -107,8 +107,8 @@ final class Replay {
     /**
      * Whether the linearizability search should judge a response that this replay cannot explain.
      * True if the key has conditional puts with unknown outcomes, because one replay cannot decide
-     * which of them took effect. But always false for a get whose result no write can explain. The
-     * search skips non-linearizable reads, so it could miss that anomaly.
+     * which of them took effect. The exception is a get whose result no write can explain. The
+     * replay judges such a get itself, because the search skips non-linearizable reads.
      */
     private boolean isDoubtful(Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Get get && !mayShow(operation, get, response, upTo)) {
@@ -178,15 +178,19 @@ final class Replay {
     }
 
     /**
-     * Whether a write with an unknown outcome can have taken effect at a revision that is after the
-     * key's last change and no later than {@code upTo}.
+     * Whether the write {@code unknown}, whose outcome is unknown, may have taken effect before
+     * {@code operation}. The write needs an unused revision after the key's last change and no
+     * later than {@code upTo}.
      */
     private boolean canPrecede(Operation unknown, Operation operation, String key, long upTo) {
         long after = Math.max(placement.floor(unknown), changed.getOrDefault(key, 0L));
         return unknown.invoked() < operation.completed() && placement.isFreeBetween(after, upTo);
     }
 
-    /** Applies the appends of unknown outcome that, according to list reads, precede this step. */
+    /**
+     * Applies the appends that have an unknown outcome, if the lists that were read show that those
+     * appends came before this step.
+     */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {
         String key = step.onlyKey().orElse("");

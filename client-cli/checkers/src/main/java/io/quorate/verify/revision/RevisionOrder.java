@@ -48,7 +48,7 @@ public final class RevisionOrder {
         var narrowing = new IntervalNarrower(history, placement);
         for (String key : replay.doubtful()) {
             Verdict searched = Linearizability.check(history, key, narrowing::of);
-            // Count 0 operations for this search: the verdict has already counted them all.
+            // Add 0 to the verdict's count of checked operations: it includes these already.
             verdict = verdict.and(searched.holds() ? new Verdict.Holds(0) : searched);
         }
         return verdict;
@@ -69,9 +69,9 @@ public final class RevisionOrder {
     }
 
     /**
-     * Returns a function that narrows each operation's time interval so that the operations follow
-     * each other in revision order. This speeds up {@link Linearizability}. Use it only on a
-     * history that {@linkplain #check passes the revision check}.
+     * Returns a function that narrows each operation's time interval, so that the intervals lie in
+     * revision order. This speeds up {@link Linearizability}. Use the function only on a history
+     * that {@linkplain #check passes the revision check}.
      */
     public static UnaryOperator<Operation> places(History history) {
         return new IntervalNarrower(history, new Placement(history))::of;

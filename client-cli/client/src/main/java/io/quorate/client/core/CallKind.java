@@ -11,7 +11,7 @@ public enum CallKind {
     WRITE_ONCE,
     /** As {@link #WRITE_ONCE}, but a long poll: the server may hold it until an event occurs. */
     WAIT,
-    /** A linearizable read. Any member serves it, the leader in the fewest steps. */
+    /** A linearizable read. Any member can serve it, but the leader needs the fewest steps. */
     LINEARIZABLE_READ,
     /** A read of a member's own data. It goes to the configured endpoints, in their order. */
     LOCAL_READ,

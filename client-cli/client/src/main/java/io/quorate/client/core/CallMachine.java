@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The retry and failover rules of one call. In a round it asks each endpoint at most once, the
- * likeliest leader first, and follows hints. If no endpoint of a round has served it, it pauses and
- * begins the next round, until it is answered or its deadline passes. It may repeat a read at any
- * time, and a write only if that surely did not take effect. If a write may have reached a server
- * that did not answer, the call ends at once, and its outcome is unknown.
+ * The retry and failover rules of one call. In each round, the call asks each endpoint at most
+ * once, the likeliest leader first, and follows leader hints. If a round fails, the call pauses and
+ * begins the next, until it is answered or its deadline passes. A read may always be repeated. A
+ * write is repeated only if it surely did not take effect. If a write may have reached a server
+ * that did not answer, the call ends at once with an unknown outcome.
  *
  * <p>The driver reports {@link Input.Elapsed} at {@link #dueNanos()}, which changes with every
  * step.
  */
 public final class CallMachine {
 
-    /** How long a connection may take before another endpoint is asked instead. */
+    /** How long connecting may take before the call tries another endpoint. */
     public static final long CONNECT_PATIENCE_NANOS = 250_000_000L;
 
     /** How long a read may stay unanswered before another endpoint is asked; doubles each time. */
@@ -322,8 +322,8 @@ public final class CallMachine {
 
     /**
      * Updates the call's failure reason after an attempt got no response. The reason is UNREACHABLE
-     * only if no attempt reached a member. A member's rejection of an earlier attempt stays the
-     * reason, unless the call has since acted on it, by following a redirect or by signing in.
+     * only if no attempt reached a member. If a member rejected an earlier attempt, that rejection
+     * stays the reason, unless the call has since followed the member's redirect or signed in.
      */
     private void noteSilence(Sent sent, Reason silence) {
         hasConnected |= sent == Sent.MAYBE;
@@ -380,9 +380,9 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // Each unanswered attempt doubles the read timeout. The exception is the first such attempt
-        // through a load balancer: the retry may reach the same unresponsive member, and should not
-        // wait twice as long for it.
+        // Each unanswered attempt doubles the read timeout, except for the first one through a load
+        // balancer. The balancer may send the retry to the same unresponsive member, and the client
+        // should not wait twice as long for that member.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();

@@ -24,7 +24,7 @@ final class EndpointErrors {
         note(endpoint, said.isEmpty() ? what : said + ", then " + what);
     }
 
-    /** Records why the sign-in failed. Error messages show this until an endpoint fails again. */
+    /** Records why sign-in failed. Error messages show this reason until an endpoint next fails. */
     void notSignedIn(String problems) {
         ofSignIn = problems;
     }

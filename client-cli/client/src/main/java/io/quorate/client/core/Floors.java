@@ -130,8 +130,8 @@ public record Floors(
 
     /**
      * Raises the session's minimum revisions (floors) after a response. A response from another
-     * cluster or a later epoch starts a new session, because members reject the old one. A response
-     * from an earlier epoch is outdated, and changes nothing.
+     * cluster or a later epoch starts a new session, because members would reject the old session's
+     * token. A response from an earlier epoch is outdated, and changes nothing.
      */
     private Floors after(Place place, Floor floor) {
         if (place.epoch() < epoch) return this;

@@ -74,7 +74,7 @@ final class PendingOperations<O> {
         return batch;
     }
 
-    /** Removes the first operation on the stream, whose result has come. */
+    /** Removes and returns the oldest sent operation. Called when its result arrives. */
     Piped<O> answered() {
         Piped<O> next = sent.poll();
         next.isSent = false;

@@ -71,14 +71,14 @@ public final class Piped<O> {
     }
 
     /**
-     * Records that an attempt got no response. If this is an exactly-once write, its outcome is now
-     * unknown even if a retry is rejected.
+     * Records that an attempt got no response. For an exactly-once write, that attempt may have
+     * taken effect. So if a retry is rejected, the write's outcome is unknown.
      */
     void lost() {
         mayBeDone = kind == CallKind.WRITE_ONCE;
     }
 
-    /** The outcome if the last attempt is rejected; unknown if an earlier one may have worked. */
+    /** The outcome after a rejection: UNKNOWN if an earlier attempt may have taken effect. */
     Outcome undone() {
         return mayBeDone ? Outcome.UNKNOWN : Outcome.NOT_DONE;
     }

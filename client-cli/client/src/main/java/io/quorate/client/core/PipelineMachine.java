@@ -61,9 +61,9 @@ public final class PipelineMachine<O> {
     private long probedNanos;
 
     /**
-     * The leader, if a follower is forwarding the current stream and a direct connection to the
-     * leader is ready. The pipeline switches to that connection once the stream has returned all
-     * its results.
+     * The leader to which the pipeline will switch once the current stream has returned all its
+     * results. Present only if a follower is forwarding that stream, and a direct connection to the
+     * leader is ready.
      */
     private Optional<LeaderHint> connectedLeader = Optional.empty();
 
@@ -418,7 +418,10 @@ public final class PipelineMachine<O> {
         return List.of(new PipelineEffect.Abandon<>());
     }
 
-    /** Fails a timed-out operation. If the stream is unresponsive, new calls use another stream. */
+    /**
+     * Fails a timed-out operation. If the stream has also stopped returning results, marks it as
+     * stuck, so that new calls use another stream.
+     */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
         if (operation.isCompleted) return List.of();
         if (!operation.isSent) return drop(operation, reasonFor(operation), errors.toString());

@@ -1,9 +1,9 @@
 package io.quorate.client.core;
 
 /**
- * Why an operation failed. Members report the reasons up to {@link #WRONG_CLUSTER}, and the client
- * itself finds some of them too. The reasons from {@link #UNREACHABLE} to {@link #OTHER} come from
- * the client alone. A later release may add reasons, so a {@code switch} over them needs a {@code
+ * Why an operation failed. Only the client produces {@code CONFLICT} and the reasons from {@link
+ * #UNREACHABLE} to {@link #OTHER}. Members report the other reasons, and the client detects some of
+ * those itself too. A later release may add reasons, so a {@code switch} over them needs a {@code
  * default}.
  */
 public enum Reason {
@@ -53,8 +53,8 @@ public enum Reason {
     /** The operation would look at more keys, or hold more bytes, than one operation may. */
     TOO_LARGE(RetryAction.NONE),
     /**
-     * The cluster does not know the registered client: it expired or was evicted. Its writes that
-     * have no response may have taken effect.
+     * The cluster does not know this client, because the client's registration expired or was
+     * evicted. The client's unanswered writes may have taken effect.
      */
     CLIENT_UNKNOWN(RetryAction.NONE),
     /**

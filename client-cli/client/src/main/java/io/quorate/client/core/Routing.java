@@ -15,13 +15,13 @@ import java.util.random.RandomGenerator;
  */
 public final class Routing {
 
-    /** The most addresses of a client. A call tracks those it tried as bits of a {@code long}. */
+    /** The most addresses a client knows. Each call marks the tried ones in a 64-bit mask. */
     public static final int ADDRESSES_MAX = 64;
 
     /** The first pause of a call after every endpoint has refused it, before jitter. */
     public static final long PAUSE_FIRST_NANOS = 10_000_000L;
 
-    /** The longest backoff before a call is retried, as long as few calls are backing off. */
+    /** The longest backoff before a retry. It is stretched if many calls are waiting to retry. */
     public static final long PAUSE_MAX_NANOS = 50_000_000L;
 
     /** The longest backoff while many calls are backing off. It ends early if any call succeeds. */
@@ -56,14 +56,14 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
-    /** The delay after a failover until the client retries its first (nearest) endpoint. */
+    /** How long after switching endpoints the client tries its first (nearest) endpoint again. */
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
      * How many times in a row a call signs in again after its auth token is rejected. Once is not
      * enough, because the user may be signed out between the sign-in and the call. The limit
-     * prevents an endless loop behind a proxy that overwrites the token. A wrong password fails
-     * sooner.
+     * prevents an endless loop behind a proxy that overwrites the token. With a wrong password, the
+     * call fails before it reaches this limit.
      */
     static final int TOKEN_RETRIES_MAX = 5;
 
@@ -126,7 +126,7 @@ public final class Routing {
         this(addresses, random, successor -> {});
     }
 
-    /** {@code succeeded} is called with the new leader when a different member answers a write. */
+    /** {@code succeeded} gets the new leader whenever the member that answers writes changes. */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
         this(new AddressBook(addresses), random, succeeded);
     }
@@ -157,8 +157,8 @@ public final class Routing {
     }
 
     /**
-     * The endpoint of an address. A new address is added to the table of endpoints, unless the
-     * table is full of configured ones.
+     * The endpoint of an address. A new address is added to the table of endpoints. Returns empty
+     * if the table is full and holds only configured endpoints.
      */
     public Optional<Endpoint> endpointOf(String address) {
         return book.endpointOf(address);
@@ -193,9 +193,9 @@ public final class Routing {
     }
 
     /**
-     * If a configured endpoint is unresponsive, adds the members' advertised addresses as
-     * endpoints. The unresponsive member may have moved. Its new address then becomes an alias of
-     * the configured endpoint.
+     * If a configured endpoint is unresponsive, adds all members' advertised addresses as
+     * endpoints. If the unresponsive member now advertises a different address, that address
+     * becomes an alias of the configured endpoint.
      */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
@@ -236,8 +236,8 @@ public final class Routing {
     }
 
     /**
-     * Marks the group as a quorum keyspace, which has no leader. For a while, its calls keep going
-     * to the member that answered the last write.
+     * Marks the group as a quorum keyspace, which has no leader. Calls to the group stick to the
+     * member that answered the last write, but only for a while.
      */
     public void markAsRing() {
         isRing = true;
@@ -264,12 +264,13 @@ public final class Routing {
     }
 
     /**
-     * Records that an endpoint rejected a request because it belongs to another cluster. If all
-     * responsive endpoints do, the cluster was replaced, as after a restore from a backup, and the
-     * client switches to the new one. Only a configured endpoint can trigger that: an address from
-     * a hint may mean a different machine here than on the member that sent the hint.
+     * Records that an endpoint belongs to another cluster and so rejected a request. If all
+     * responsive endpoints do so, the cluster was replaced, as after a restore from a backup, and
+     * the client switches to the new one. Only a configured endpoint can trigger the switch. An
+     * address from a leader hint cannot, because it may lead this client to a different machine
+     * than the hint's sender meant.
      *
-     * @param itsCluster its cluster; 0 if it did not name one
+     * @param itsCluster the endpoint's cluster id; 0 if it did not name one
      */
     void noteOtherCluster(Endpoint endpoint, long itsCluster) {
         notLeading(endpoint);
@@ -352,9 +353,9 @@ public final class Routing {
     }
 
     /**
-     * Where to retry after a non-leader rejected a request: at the leader that it named or, if the
-     * client cannot reach that leader, at the same member, which then forwards the request. Empty
-     * if the named leader is unknown or was already tried.
+     * Where to retry a request that a non-leader rejected. Normally that is the leader named in the
+     * rejection. If the client cannot reach that leader, it retries at the rejecting member, which
+     * then forwards the request. Empty if the named leader is unknown or was already tried.
      *
      * @param isHandedOn whether the member was asked to forward the rejected request
      * @param tried a bit mask, by index, of the endpoints already asked in this round
@@ -362,7 +363,8 @@ public final class Routing {
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
         notLeading(asked);
-        // A member that refuses to forward a request cannot reach the leader, so avoid it.
+        // If the member was asked to forward the call and refused, it cannot reach the leader, so
+        // avoid that member.
         if (isHandedOn) avoid(nowNanos, asked);
         if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =

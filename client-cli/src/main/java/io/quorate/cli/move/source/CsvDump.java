@@ -80,8 +80,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // No row starts at the line that was detected as the header. So that line is
-                    // inside a quoted multi-line cell, and may not be the header.
+                    // The line detected as the header does not start a row. So it lies inside a
+                    // quoted multi-line cell, and might not be the real header.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }

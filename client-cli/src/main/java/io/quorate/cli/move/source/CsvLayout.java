@@ -10,7 +10,7 @@ record CsvLayout(char separator, int headerLine) {
 
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
-    /** Finds the header line in a file's first lines. It is optional with --format csv or tsv. */
+    /** Finds the header in a file's first lines. With --format csv or tsv, a header is optional. */
     static Optional<CsvLayout> of(String head, DumpFormat format) {
         List<String> lines = head.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -25,9 +25,9 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the line taken for the header may be a data row instead. True if the format allows a
-     * table without a header, and a line above it already has at least two non-blank cells, like a
-     * key and a value.
+     * Whether the line detected as the header may really be a data row. True if the format allows a
+     * table without a header, and some earlier line has at least two non-blank cells, which could
+     * be a key and a value.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

@@ -34,8 +34,9 @@ public final class EtcdSource implements Source {
     private int pageKeys = PAGE_KEYS_FIRST;
 
     /**
-     * Creates a source that connects to etcd at its first request. The timeout is per request. It
-     * copies only keys with the prefix, since the etcd user may lack the right to read other keys.
+     * Creates a source that connects to etcd at its first request. The timeout is per request. To
+     * learn etcd's revision, the source reads the key {@code prefix}, since the etcd user may lack
+     * the right to read keys outside that prefix.
      */
     public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {
         this.address = access.address();

@@ -70,7 +70,7 @@ final class RedisDump {
         sink.accept(new Entry(key, value, keyTtl));
     }
 
-    /** Reads a row's value. Redis prints a missing value as null or false, by protocol version. */
+    /** Reads a row's value. A missing one is null or false, depending on the Redis protocol. */
     private Optional<Bytes> nextValue() throws IOException {
         JsonToken token = json.nextToken();
         if (token == JsonToken.END_ARRAY) throw unexpected();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/** The server and {@code kvctl} in this JVM. The artifact {@code quorate-embedded} provides it. */
+/** Runs the server and {@code kvctl} in this JVM. Implemented in {@code quorate-embedded}. */
 public interface EmbeddedRuntime {
 
     /** Loads the runtime. Empty if {@code quorate-embedded} is not on the class path. */

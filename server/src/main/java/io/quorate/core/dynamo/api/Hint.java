@@ -11,8 +11,8 @@ import io.quorate.core.causal.Row;
 public record Hint(Id id, Bytes key, Row row, long storedMillis) {
 
     /**
-     * Identifies a hint by the id of a write, and the position in the replica set of the replica
-     * that missed it.
+     * Identifies a hint. {@code dot} is the write's id. {@code seat} says which replica missed the
+     * write, by position in the replica set.
      */
     public record Id(int seat, Dot dot) {
 

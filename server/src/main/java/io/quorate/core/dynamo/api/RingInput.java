@@ -12,7 +12,7 @@ public sealed interface RingInput {
      */
     record TurnBegins(ClockReading time, long waitedNanos) implements RingInput {}
 
-    /** A client's call. Exactly one {@link RingEffect.Respond} with this ticket follows. */
+    /** A client's call. It gets exactly one {@link RingEffect.Respond}, with the same ticket id. */
     record ClientRequest(long ticket, RingRequest call) implements RingInput {}
 
     record Received(NodeId from, RingEnvelope envelope) implements RingInput {}

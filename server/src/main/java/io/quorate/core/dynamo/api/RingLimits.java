@@ -5,10 +5,11 @@ package io.quorate.core.dynamo.api;
  *
  * @param pageRows the most rows that are read or sent together, which bounds the time of one step
  * @param pageBytes the most bytes of such a page, or of edits that are persisted together, unless
- *     one row is larger. A WAL entry has at most 1.5 times as many
- * @param gapsMax the most ranges of write ids in a version vector; only anti-entropy may exceed it.
- *     It is limited because every write copies the vector
- * @param changesBytesMax the size at which the list of writes that other replicas lack is discarded
+ *     one row is larger. A WAL entry holds at most 1.5 times {@code pageBytes}
+ * @param gapsMax the most ranges of write ids in a version vector. The limit exists because every
+ *     write copies the vector. Only anti-entropy may exceed the limit
+ * @param changesBytesMax the size limit of the list of writes that other replicas lack. A list that
+ *     reaches this size is discarded
  * @param hintBytesMax the size above which no more hints are kept
  * @param flushBytes the bytes written between two flushes of the store; a crash replays that much
  */

@@ -16,7 +16,7 @@ public record RingMemory(BudgetShare unsynced, BudgetShare requests, BudgetShare
         return new RingMemory(unsynced.newShare(), requests.newShare(), inbox.newShare());
     }
 
-    /** Returns all memory to the node. Call it after the ring's machine has stopped. */
+    /** Returns all memory to the node. Call it after the replica's state machine has stopped. */
     public void release() {
         unsynced.hold(0);
         requests.hold(0);

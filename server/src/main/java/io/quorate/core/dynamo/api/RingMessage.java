@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The peer messages of a ring. A response has the id of its request. */
+/** The messages between members for a quorum keyspace. A response carries its request's id. */
 public sealed interface RingMessage {
 
     /**
@@ -27,10 +27,11 @@ public sealed interface RingMessage {
     sealed interface SameVersion extends RingMessage {}
 
     /**
-     * Asks a replica to coordinate a write. Never resent, and sent to a second replica only after a
-     * refusal.
+     * Asks a replica to coordinate a write. This message is never resent. It goes to a second
+     * replica only if the first has refused it.
      *
-     * @param observed the writer's causal context, and the values that it read but does not replace
+     * @param observed the writer's causal context, and the values that the writer has read but does
+     *     not replace
      * @param w the write quorum; 0 for the keyspace's default, which may change while the write
      *     waits
      * @param hasContext whether the client gave a causal context, even an empty one

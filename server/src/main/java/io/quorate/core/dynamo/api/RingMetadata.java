@@ -6,14 +6,14 @@ import io.quorate.core.causal.Ring;
 
 import java.util.OptionalInt;
 
-/** The metadata that a member stores about its rows. It is updated atomically with them. */
+/** A member's metadata about its rows. The metadata and the rows change in one atomic write. */
 public record RingMetadata(
         Ring ring, DataState dataState, NodeClock clock, RowTotals totals, RepairBacklog backlog) {
 
     /** Whether this replica's rows are complete, incomplete or corrupt. */
     public sealed interface DataState {
 
-        /** The replica has joined at position {@code seat}, and has every write that it needs. */
+        /** The replica has joined the ring in slot {@code seat}, and has all writes it needs. */
         record Joined(int seat) implements DataState {}
 
         /** The rows are intact, but may lack acknowledged writes. */
@@ -62,10 +62,10 @@ public record RingMetadata(
     }
 
     /**
-     * A copy of this metadata with a newer version of the ring (replica set). If this node is one
-     * of the initial replicas of a restored keyspace, it may serve at once, because they all start
-     * with the backup's rows. A replica added later may have missed writes, and must catch up
-     * first.
+     * A copy of this metadata with a newer version of the ring (replica set). If this node is an
+     * initial replica of a restored keyspace, it may serve at once, because every initial replica
+     * starts with the backup's rows. A replica added later may have missed writes, and must catch
+     * up first.
      */
     public RingMetadata withNewRing(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

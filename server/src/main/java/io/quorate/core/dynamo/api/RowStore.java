@@ -67,6 +67,6 @@ public interface RowStore {
 
     Optional<Hint> hint(Hint.Id id);
 
-    /** The first page of hints for the replica in this slot of the ring. */
+    /** The first page of hints for one replica. {@code seat} is its position in the replica set. */
     List<Hint> hints(int seat, int countMax);
 }

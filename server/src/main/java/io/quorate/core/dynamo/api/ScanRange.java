@@ -5,8 +5,8 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * A key range to scan, up to {@code rowsMax} rows with a value. {@code to} is exclusive; empty for
- * no end.
+ * A key range to scan. The scan stops after {@code rowsMax} rows that have a value. {@code to} is
+ * exclusive; an empty {@code to} means that the range has no end.
  */
 public record ScanRange(Bytes from, Bytes to, int rowsMax) {
 

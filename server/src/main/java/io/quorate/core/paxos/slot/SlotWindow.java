@@ -47,9 +47,9 @@ public final class SlotWindow {
     }
 
     /**
-     * The id that the log's last entry would have if this window's values were appended after
-     * {@code before}. Stops at the first missing slot. Skips a value whose round is lower than an
-     * earlier slot's round, because that value would be applied as a no-op.
+     * The id of the last log entry, if this window's values were appended after the entry {@code
+     * before}. Only values up to the first missing slot count. A value does not count if its ballot
+     * round is lower than that of an earlier slot, because it would be applied as a no-op.
      */
     public LogId lastAfter(LogId before) {
         LogId last = before;

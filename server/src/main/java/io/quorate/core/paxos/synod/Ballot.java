@@ -10,7 +10,8 @@ import java.util.SortedSet;
  * promises each round to one proposer, and phase 1 needs at least a majority, so a round and a slot
  * identify one value.
  *
- * @param proposer empty if unknown; the acceptor has then promised the round to no proposer
+ * @param proposer empty if an acceptor has restarted and does not know to whom it promised the
+ *     round. The acceptor then refuses all proposers in that round
  */
 public record Ballot(long round, Optional<NodeId> proposer) {
 

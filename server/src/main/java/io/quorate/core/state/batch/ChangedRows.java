@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The changed rows of LATEST (the table of current versions). They are found by key. The live ones
- * are sorted only when a scan first needs them, because most entries never scan.
+ * The changed rows of LATEST (the table of current versions), looked up by key. The live rows are
+ * sorted only when a scan first needs them, because most log entries never scan.
  */
 final class ChangedRows {
 

@@ -186,9 +186,10 @@ public final class EntryChanges {
     }
 
     /**
-     * Stores an overwritten or deleted version. Deletes and every 16th version of a key also get a
-     * row in HISTORY, the sparse index of old versions. If one log entry has several such versions
-     * of a key, only the first gets a row. All earlier versions can be reached from that row.
+     * Stores a version that was overwritten or deleted. Tombstones and every 16th version of a key
+     * also get a row in HISTORY, the sparse index of old versions. If one log entry replaces
+     * several such versions of a key, only the first gets a row. All earlier versions of the key
+     * can be reached from that row.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

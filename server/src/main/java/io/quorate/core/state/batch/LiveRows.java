@@ -62,8 +62,8 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // A scan remembers which key ranges are empty. For the current log entry's changes, use a
-        // throwaway record of these ranges, because the entry may still write into them.
+        // Scans cache the key ranges that they find empty. The scan of the current log entry's
+        // changes gets a throwaway cache, because the entry may still write into those ranges.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(
@@ -87,8 +87,8 @@ final class LiveRows {
     }
 
     /**
-     * Picks the layer with the smallest lower bound for its next key. The layers are the store, the
-     * batch and the current log entry. No two layers have the same bound.
+     * Picks the layer to read next: the one whose unread keys have the smallest lower bound. The
+     * layers are the store, the batch and the current log entry. No two have the same bound.
      */
     private static Optional<ScanLayer> first(List<ScanLayer> layers) {
         Optional<ScanLayer> first = Optional.empty();

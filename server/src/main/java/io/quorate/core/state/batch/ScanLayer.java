@@ -17,9 +17,10 @@ import java.util.function.Predicate;
  * Iterates over one layer of {@link LiveRows}: the store, the batch's changes or the log entry's
  * changes. It skips the rows that a later layer has changed.
  *
- * <p>The log entry's {@code EntryBudget} limits only the returned rows. It does not limit the time
- * spent on skipped rows and on one row of lookahead. To spend that time only once, a scan records
- * the ranges in which it found nothing to return. Later scans for the same entry skip them.
+ * <p>The log entry's {@code EntryBudget} counts only the rows that a scan returns. Skipping rows
+ * and reading one row ahead also take time, and the budget does not limit that. To avoid repeating
+ * this work, a scan records the key ranges in which it found nothing to return. Later scans for the
+ * same log entry skip those ranges.
  */
 final class ScanLayer {
 

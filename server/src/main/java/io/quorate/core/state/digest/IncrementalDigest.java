@@ -16,12 +16,12 @@ import java.util.Optional;
 
 /**
  * The digest of the live state, updated incrementally with every change, to detect corruption and
- * divergence. It is a row of META (the metadata table), written in the same batch as the rows that
- * it counts. {@link DigestCoverage} says which rows these are.
+ * divergence. The digest is stored as a row of META (the metadata table), in the same write batch
+ * as the rows that it covers. {@link DigestCoverage} says which rows the digest covers.
  */
 public final class IncrementalDigest implements StateTable {
 
-    /** The row cache's size. It fits the hot metadata rows: the clock's and busy keyspaces'. */
+    /** The row cache's size. It fits the hot metadata rows of the clock and of busy keyspaces. */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 
 /**
  * An interval tree that finds the key spans that contain a key. It is a treap sorted by span start,
- * in which each node knows the highest end in its subtree (Cormen et al., chapter 17). Adding and
- * removing a span takes logarithmic time, and so does a search that finds none. Priorities are
- * hashed from the caller's numbers, so the tree's shape is deterministic.
+ * in which each node knows the highest end in its subtree (Cormen et al., chapter 17). Adding or
+ * removing a span takes logarithmic time, and so does a search that finds nothing. The caller gives
+ * each span a unique number. Its hash is the treap priority, so the tree's shape is deterministic.
  */
 public final class IntervalTree<T> {
 

@@ -36,7 +36,7 @@ public record KeyValueView(
         RangeCounts counts)
         implements AutoCloseable {
 
-    /** Computes the digest again from the rows. The scan closes the view. */
+    /** A scan that recomputes the digest from the rows. Closing the scan closes this view. */
     public DigestScan scan() {
         return new DigestScan(store);
     }
@@ -47,7 +47,7 @@ public record KeyValueView(
                 .map(VersionRow::decode);
     }
 
-    /** The version of a key that was live at a revision, which is at most {@link #revision()}. */
+    /** A key's version as of revision {@code at}, which must not exceed {@link #revision()}. */
     public Optional<Version> getAt(int keyspace, Bytes key, long at) {
         requireReadable(at);
         Bytes row = RowLayout.latest(keyspace, key);

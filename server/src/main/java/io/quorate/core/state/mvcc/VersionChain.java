@@ -40,8 +40,9 @@ public final class VersionChain {
      * The version that a key had at a revision; empty if the key did not exist then.
      *
      * @param latest the key's current version, if it has one
-     * @param indexed supplies the key's first change after {@code revision} that is in the sparse
-     *     history index. The search walks back from that change through older versions
+     * @param indexed supplies the change from which the search walks back through older versions.
+     *     The history index lists only some of the key's changes; this is the first one listed
+     *     after {@code revision}
      */
     static Optional<Version> versionAt(
             StoreView view,
@@ -65,8 +66,8 @@ public final class VersionChain {
     }
 
     /**
-     * The version of a key that the put {@code change} created. {@code row} is the key's row key in
-     * LATEST, the table of current versions.
+     * Finds the version of a key that {@code change} created. The change must be a put. {@code row}
+     * identifies the key in LATEST, the table of current versions.
      */
     static Version madeBy(StoreView view, Bytes row, ChangeId change) {
         Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);

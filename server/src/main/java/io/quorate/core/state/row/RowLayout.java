@@ -69,9 +69,9 @@ import java.util.TreeMap;
 public final class RowLayout {
 
     /**
-     * The newest on-disk format of the store. Formats have their own numbering: {@link
-     * ClusterVersion} 9 uses format 11. A store with a higher format was written by a newer
-     * release.
+     * The newest on-disk format of the store. Format numbers are not cluster versions: {@link
+     * ClusterVersion} 9 uses format 11. A store with a higher format number than this was written
+     * by a newer release.
      */
     public static final int FORMAT = 11;
 
@@ -282,7 +282,7 @@ public final class RowLayout {
         return latest(keyspace, start);
     }
 
-    /** The first row after a range. An empty end means the end of the keyspace. */
+    /** The exclusive end row key of a range. An empty end means the end of the keyspace. */
     public static Bytes end(int keyspace, Bytes endOrEmpty) {
         if (!endOrEmpty.isEmpty()) return latest(keyspace, endOrEmpty);
         byte[] to = new byte[keyspaceBytes(keyspace + 1)];

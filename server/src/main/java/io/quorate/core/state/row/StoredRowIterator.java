@@ -69,7 +69,7 @@ public final class StoredRowIterator<R> implements Iterator<Map.Entry<Bytes, R>>
         return true;
     }
 
-    /** If the cursor skipped many tombstones, counts them as work and caches the range as empty. */
+    /** If the cursor skipped many tombstones, counts that work and caches their range as empty. */
     private void recordTombstones(StoreCursor moved) {
         long removed = moved.skipped() - skipped;
         skipped += removed;

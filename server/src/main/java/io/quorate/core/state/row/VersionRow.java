@@ -6,10 +6,10 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Varints;
 
 /**
- * One version of a key, encoded as a row's value: {@code flags, mod revision, (ordinal), mod -
- * create revision, version, (lease), value}. The flags are one byte, and say which of the fields in
- * brackets exist. The numbers are {@link Varints}. The same bytes are stored in column family
- * LATEST while the version is current, and in CHANGES once it is superseded.
+ * One version of a key, encoded as a row's value: {@code flags, mod revision, (ordinal), mod
+ * revision minus create revision, version, (lease), value}. The flags are one byte, and say which
+ * of the fields in parentheses exist. The numbers are {@link Varints}. The same bytes are stored in
+ * column family LATEST while the version is current, and in CHANGES once it is superseded.
  *
  * @param head everything except the value; or the whole row, with an empty tail
  * @param tail the value

@@ -24,7 +24,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /** Checking one grant counts as this many bytes toward the size limit of an apply batch. */
+    /** The work of checking one grant, charged as bytes against an apply batch's size limit. */
     private static final int GRANT_COST_BYTES = 2;
 
     /** Indexing one grant counts as this many bytes toward the size limit of an apply batch. */
@@ -60,9 +60,10 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     }
 
     /**
-     * Marks this group's copy of group 1's accounts as outdated, so that any new copy replaces it.
-     * The old copy stays in use until then. This is needed after recovery from a lost majority:
-     * group 1 may have lost account changes, and will reuse their revisions.
+     * Marks this group's copy of the users and roles as outdated, so that any new copy replaces it.
+     * The old copy stays in use until then. This is needed after recovery from a lost majority: the
+     * metadata group holds the original, may have lost changes to it, and will reuse their
+     * revisions.
      */
     public void expireCopy() {
         if (now().version() > 0) replace(now().withoutVersion());

@@ -242,7 +242,7 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
         }
     }
 
-    /** Removes a client and its cached outcomes. Returns an upper bound on their number. */
+    /** Removes a client and its cached outcomes. Returns an upper bound on the outcomes removed. */
     private int remove(long id, RegisteredClient client) {
         int removedOutcomes = removeOutcomes(id, client, Long.MAX_VALUE);
         change(id, Optional.empty());

@@ -53,7 +53,7 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return new Outcome.Nothing();
     }
 
-    /** Deletes a keyspace, and removes its own group or ring, if any, from the directory. */
+    /** Deletes a keyspace. If it has a dedicated group or ring, removes that from the directory. */
     public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         set(now().without(command.keyspace()));
         return keyspaces.delete(command, nextRevision);

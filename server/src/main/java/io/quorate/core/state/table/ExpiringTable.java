@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * A table of records that have an id, an owner and a deadline: leases, or registered clients. Each
- * record is in memory, and in a metadata row whose key is the table's letter and the id.
+ * record is in memory and in a metadata row. The row's key is a one-letter table prefix and the id.
  */
 public abstract class ExpiringTable<R extends ExpiringTable.Row> implements StateTable {
 
@@ -68,7 +68,7 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
         return BigEndian.getLong(key, 1);
     }
 
-    /** A record after the entries applied so far, including those of the current batch. */
+    /** The current record with this id, including changes from the batch being applied. */
     Optional<R> find(long id) {
         Optional<R> inBatch = changed.get(id);
         return inBatch == null ? stored(id) : inBatch;
@@ -111,7 +111,7 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
         changed.clear();
     }
 
-    /** Writes one row for each changed record, however often the batch has renewed it. */
+    /** Writes one row for each changed record, even if this batch renewed the record many times. */
     @Override
     public void write(StoreBatch batch) {
         for (var change : changed.entrySet()) {

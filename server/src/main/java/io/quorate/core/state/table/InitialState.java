@@ -22,8 +22,8 @@ public final class InitialState {
     private static final long IDS_PER_GROUP = 1L << 38;
 
     /**
-     * Lease and client ids are split into this many ranges, and each group uses one range. The
-     * limit keeps ids below 2^52, so that JSON numbers hold them exactly.
+     * Lease and client ids are split into this many ranges, and each group uses one range. With
+     * this many ranges, all ids stay below 2^52, so JSON numbers hold them exactly.
      */
     private static final int RANGES = 16_000;
 

@@ -255,7 +255,7 @@ public final class KeyspaceTable implements StateTable {
         grow(RowLayout.keyspace(change.row()), growth(change));
     }
 
-    /** Subtracts keys that were removed together from a keyspace's usage. */
+    /** Reduces a keyspace's usage by the total usage of a batch of removed keys. */
     public void removed(int keyspace, Usage keys) {
         grow(keyspace, Usage.NONE.minus(keys));
     }

@@ -8,10 +8,10 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.Varints;
 
 /**
- * How the last failover to a standby site affects the leases and clients from before it. Storing
- * this one record avoids rewriting all their rows.
+ * How the last failover to a standby site affects the leases and clients that existed before the
+ * failover. Storing this one record avoids rewriting the row of each lease and client.
  *
- * @param idsSkipped how many ids of leases and clients all failovers have skipped
+ * @param idsSkipped the total number of lease and client ids that failovers have skipped
  * @param firstId clients with lower ids are refused: their acknowledged writes may be lost
  * @param time every lease counts as renewed at this time on the replicated clock
  */

@@ -40,7 +40,7 @@ final class LeaseExpiryQueue {
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
     }
 
-    /** Selects a lease's deadline queue. Key TTLs, live leases and ended leases each have one. */
+    /** Picks one of three deadline queues: for key TTLs, for live leases, or for ended leases. */
     DeadlineQueue of(long id, LeaseRecord lease) {
         if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
         return lease.isLive() ? held : ending;

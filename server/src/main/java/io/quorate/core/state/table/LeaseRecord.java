@@ -9,11 +9,11 @@ import io.quorate.core.store.Varints;
 /**
  * A lease's time to live and deadline. When the lease ends, its keys are removed.
  *
- * @param ttlNanos the full time to live. 0 means that the lease has ended, but a transaction's lock
- *     on one of its keys has postponed their removal until {@code deadline}
+ * @param ttlNanos the full time to live. 0 means that the lease has ended, but a transaction has
+ *     locked one of its keys, so the keys are not removed until {@code deadline}
  * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
  *     ended and its remaining keys are due for removal now
- * @param user the owner's id; 0 if there is no owner, and the stored row then omits it
+ * @param user the owner's id; 0 if there is no owner, in which case the stored row omits this field
  */
 record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringTable.Row {
 

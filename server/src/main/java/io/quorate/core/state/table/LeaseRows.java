@@ -35,9 +35,8 @@ public final class LeaseRows {
     }
 
     /**
-     * The row key that records that a client's key is attached to a lease. {@code latest}
-     * identifies the client's key: it is that key's row key in LATEST, the table of current
-     * versions.
+     * Builds the key of the row that attaches a client's key to a lease. {@code latest} is the
+     * client's key as it is stored in LATEST, the table of current versions.
      */
     public static Bytes attached(long lease, Bytes latest) {
         byte[] to = new byte[HEAD_BYTES + latest.size()];

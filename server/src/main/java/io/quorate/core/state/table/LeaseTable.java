@@ -24,8 +24,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The leases and their attached keys. Leases are in memory and in rows, and attached keys only in
- * rows. All of it is the same on every replica, and snapshots contain it.
+ * The leases and their attached keys. Leases are kept both in memory and in the store; attached
+ * keys only in the store. Both are the same on every replica, and are included in snapshots.
  */
 public final class LeaseTable extends ExpiringTable<LeaseRecord> {
 
@@ -60,7 +60,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
     private final BatchCost cost;
 
-    /** For recent leases that implement a key's TTL, caches that key. Saves a seek in the store. */
+    /** A key with a TTL has its own lease. Maps recent such leases to their keys, to save seeks. */
     private final LatestCache ttlKeyCache;
 
     public interface KeyVisitor {
@@ -151,7 +151,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return id;
     }
 
-    /** The internal lease id of a put with a TTL, from its log index and position in the entry. */
+    /** The internal lease id for a put with a TTL. {@code number} is its position in the entry. */
     public static long ttlLeaseId(long index, int number) {
         return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;
     }
@@ -230,7 +230,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         }
     }
 
-    /** Passes the row key of each of a lease's keys to a visitor, until it returns false. */
+    /** Visits the row key of each key attached to a lease, until the visitor returns false. */
     public void visit(LeaseKeyReader inStore, long id, KeyVisitor visitor) {
         Optional<Bytes> cached =
                 id >= TTL_LEASE_ID_MIN ? ttlKeyCache.get(cacheKey(id)) : Optional.empty();

@@ -24,7 +24,7 @@ public final class RevisionJumps {
      */
     public static final Bytes KEY = Bytes.utf8("pj");
 
-    /** Maps the revision before each range of skipped revisions to the revision after it. */
+    /** For each range of skipped revisions, maps the revision just before to the one just after. */
     private final NavigableMap<Long, Long> jumps;
 
     private RevisionJumps(NavigableMap<Long, Long> jumps) {

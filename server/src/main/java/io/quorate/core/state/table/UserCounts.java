@@ -13,10 +13,10 @@ public final class UserCounts {
     private int total;
 
     /**
-     * Whether a user may add {@code more} rows to a table. Any user may while the table stays
-     * within {@code limit}. Beyond the limit, the table has {@code reserve} extra rows. A user gets
-     * extra rows only if at least as many rows stay free as that user would then own. So no user
-     * takes more than half of what is left.
+     * Whether a user may add {@code more} rows to a table. Any user may add rows while the table
+     * stays within {@code limit}. Beyond the limit, there is room for {@code reserve} more rows.
+     * There, a user's rows after the addition must not outnumber the rows that are still free. So
+     * no user takes more than half of the remaining room.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

@@ -32,9 +32,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The cross-group transactions that one group coordinates or participates in. Locks and quota
- * reservations are derived from the group's prepared parts (its shares of those transactions).
- * Between batches the table shows the applied state.
+ * The cross-group transactions that one group coordinates or participates in. A transaction has one
+ * part for each participating group. This group's prepared parts determine its locks and quota
+ * reservations. Between batches of log entries, the table shows the applied state.
  */
 public final class TxnTable {
 
@@ -198,10 +198,11 @@ public final class TxnTable {
 
     /**
      * Handles a failover to a standby site, where each group may have lost a different part of its
-     * log. Undecided transactions are aborted, and committed ones continue. A backup uses the
-     * {@link #checksums} to detect partly applied transactions. So this method resets the
-     * checksums, and excludes the open transactions from them. Otherwise the failover could make
-     * later backups look inconsistent.
+     * log. Undecided transactions are aborted, and committed ones continue.
+     *
+     * <p>Also resets the {@link #checksums}, and excludes the open transactions from them. Backups
+     * use the checksums to detect partly applied transactions. Without the reset, the failover
+     * could make later backups look inconsistent.
      */
     public void beginEpoch() {
         for (Transaction txn : List.copyOf(coordinated.values())) {
@@ -221,7 +222,7 @@ public final class TxnTable {
         skipNumbers();
     }
 
-    /** The hash of a transaction's id. Finishing the transaction adds it to {@link #checksums}. */
+    /** A transaction id's hash, added to {@link #checksums} when the transaction finishes. */
     public long hash(TxnId id) {
         return digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
     }
@@ -303,9 +304,9 @@ public final class TxnTable {
     }
 
     /**
-     * Finds the groups that disagree on which of their shared transactions were applied, by
-     * comparing their {@link #checksums}. If one group has a checksum for a missing group, that is
-     * a disagreement too, unless {@code hasEnded} says that the missing group was deleted.
+     * Compares the groups' {@link #checksums}, and returns the groups that disagree on which
+     * cross-group transactions were applied. A group is also returned if it has a checksum for a
+     * group that is not in the map, unless {@code hasEnded} says that the absent group was deleted.
      */
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {

@@ -29,8 +29,8 @@ public final class Authenticator {
     private static final long SIGN_IN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * How long the failure of a sign-in is cached. It is longer than the backoff of a call, so that
-     * each retry does not send a wrong password again.
+     * How long a failed sign-in is cached. This is longer than a call's backoff, so that the call
+     * does not resend a wrong password at every retry.
      */
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -169,9 +169,9 @@ public final class Authenticator {
 
     /**
      * Handles a failed sign-in. If authentication is disabled or unsupported, the client continues
-     * anonymously. After any other failure, a client that was already anonymous stays so until a
-     * member rejects its calls. The reason is that an operator can add users only after enabling
-     * authentication, so the client's user may not exist yet.
+     * anonymously. After any other failure, a client that was already anonymous stays anonymous
+     * until a member rejects its calls. Its user may just not exist yet, because an operator must
+     * first enable authentication and can only then add users.
      */
     private void signInFailed(Failure why) {
         long nowNanos = System.nanoTime();

@@ -252,11 +252,13 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
         }
 
         /**
-         * The credential with which to reopen this stream; empty if there is no need to. A stream
-         * is reopened when the credential changes, or when a restore or failover raises the
-         * cluster's epoch. Empty before the stream's first batch, and while the connection is down,
-         * since the state machine handles reconnects. As a side effect, this starts the renewal of
-         * an expiring token. A client that uses only streams has no other trigger for that.
+         * Returns a credential if this stream must be reopened, and otherwise empty. The stream
+         * must be reopened when the credential changes, or when a restore or failover raises the
+         * cluster's epoch. The result is always empty before the stream's first batch. It is also
+         * empty while the connection is down, since the state machine handles reconnects.
+         *
+         * <p>This method also starts renewing a token that is about to expire. In a client that
+         * uses only streams, nothing else would start the renewal.
          */
         Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
             if (!isUsed || isEnding) return Optional.empty();
@@ -301,7 +303,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             call.cancel("given up by the caller", null);
         }
 
-        /** Reports a rejection to the authenticator, as the token may be stale, and returns it. */
+        /** Tells the authenticator of a refusal, as the token may be stale. Returns the refusal. */
         private Input.Refused noted(Input.Refused why) {
             core.authenticator.refused(bearer, why.reason());
             return why;

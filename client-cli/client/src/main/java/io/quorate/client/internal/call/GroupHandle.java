@@ -23,9 +23,9 @@ public final class GroupHandle {
     private static final int PIPES_MAX = 8;
 
     /**
-     * The most exactly-once registrations that one client holds with a group. Beyond this number,
-     * the client reuses those it already has, because all clients share the group's limited table
-     * of registrations.
+     * The most registrations for exactly-once writes that one client holds with a group. At this
+     * limit, the client reuses its registrations, because the group's table of registrations is
+     * limited and shared by all clients.
      */
     private static final int REGISTRATIONS_MAX = 16;
 
@@ -80,7 +80,7 @@ public final class GroupHandle {
         routing.markAsRing();
     }
 
-    /** Whether the group's keyspace was deleted. Its streams close by themselves when idle. */
+    /** Whether the group's keyspace was deleted. The group's streams close themselves when idle. */
     public boolean hasEnded() {
         return hasEnded;
     }

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 
 /**
  * Polls for the members' addresses while the client is in use. So the client finds members that
- * have moved, even if none is the leader or still has a configured address. It also detects when an
- * unresponsive endpoint is back. An idle client does not poll. Owned by the event loop.
+ * have moved, even if none of them leads, or if no member is left at a configured address. Polling
+ * also detects when an unresponsive endpoint is back. An idle client does not poll. Owned by the
+ * event loop.
  */
 final class MemberDiscovery {
 

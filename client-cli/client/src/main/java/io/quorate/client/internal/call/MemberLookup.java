@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds a connection that reaches a given member. The lookup tries the member's own address, then
- * the client's endpoints. On each, a status request reveals who answers. A different member that
- * answers is asked to forward requests. If that member cannot, the lookup reconnects, because a
- * load balancer may then pick the right member. Runs on the event loop.
+ * Finds a connection that reaches a target member. The lookup tries the target's own address, then
+ * the client's endpoints. On each, a status request reveals who answers. If another member answers,
+ * it is asked to forward requests to the target. If it cannot, the lookup reconnects, because a
+ * load balancer may then pick the target. Runs on the event loop.
  */
 final class MemberLookup {
 
@@ -186,8 +186,8 @@ final class MemberLookup {
         /**
          * Accepts this connection if the response came from the wanted member. The check is needed
          * because a member of an older release answers the request instead of forwarding it. If
-         * another lookup has found a connection meanwhile, that one is kept, since replacing it
-         * would leak it.
+         * another lookup has found a connection meanwhile, this method gives up, because replacing
+         * the other connection would leak it.
          */
         private void end(StatusResponse status) {
             boolean hasAnother = !core.memberLinks.known(target).orElse(path).equals(path);
@@ -200,9 +200,9 @@ final class MemberLookup {
         }
 
         /**
-         * Records this connection's failure. The lookup reports only one failure to its caller. It
-         * prefers the first failure at the member's own address, and otherwise takes the earliest
-         * one.
+         * Records this connection's failure. The lookup reports only one failure to its caller: the
+         * first failure at the member's own address or, if there is none, the earliest failure at
+         * any address.
          */
         private void note(Failure why) {
             boolean isFirst = number == 1 && !isNoted;

@@ -7,7 +7,10 @@ import io.quorate.client.internal.call.Failures.NotSentException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A pipeline's stream, replaced if the keyspace is recreated in another group. Thread-safe. */
+/**
+ * A pipeline's streams, one for each group. The pipeline needs a new stream if its keyspace is
+ * recreated in another group. Thread-safe.
+ */
 public final class PipelineStreams {
 
     private final Map<Integer, BatchStream> pipes = new HashMap<>();

@@ -128,8 +128,8 @@ public final class Registration {
             implements ResponseHandler<R> {
 
         /**
-         * Marks this write's sequence number as answered. A result or failure does that by itself,
-         * so call this directly only if the write is never sent.
+         * Marks this write's sequence number as answered. This happens automatically when the write
+         * succeeds or fails, so call this method directly only if the write is never sent.
          */
         public void end() {
             owner.ended(context.getSequence());

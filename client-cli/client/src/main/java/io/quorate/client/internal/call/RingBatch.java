@@ -191,8 +191,8 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         }
 
         /**
-         * Fails this attempt because the connection closed before it was sent. It had no effect, so
-         * the call can try another member.
+         * Fails an attempt that was never sent, because the connection closed. The attempt had no
+         * effect, so the call can try another member.
          */
         void endUnsent() {
             var detail = ErrorDetail.newBuilder().setOutcome(OperationOutcome.NOT_DONE);

@@ -42,9 +42,9 @@ public final class RouteCheck {
             responses = 0;
             firstNanos = nowNanos;
         }
-        // Discard a route to a deleted group only if the member that sent it marked it as
-        // unconfirmed. An unmarked route may still be current, because the metadata group keeps a
-        // route until the deletion is complete. Also, older releases never mark routes.
+        // Discard a route to a deleted group only if the sender marked the route as unconfirmed. An
+        // unmarked route may still be current, because the metadata group keeps a route until the
+        // deletion is complete. Also, older releases never mark routes.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);

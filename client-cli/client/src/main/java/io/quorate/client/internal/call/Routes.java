@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** The client's cache of known groups, and of each keyspace's group. Owned by the event loop. */
 public final class Routes {
 
-    /** The cache is cleared above this size, where most entries are for deleted keyspaces. */
+    /** The cache is cleared above this size. By then, most entries are for deleted keyspaces. */
     private static final int REMEMBERED_MAX = 16_384;
 
     /** The handle of group 1, which holds the cluster's metadata. May be read from any thread. */
@@ -113,7 +113,8 @@ public final class Routes {
 
     /**
      * Forgets a keyspace's cached group, after that group denied holding the keyspace. Also marks
-     * the group as deleted, unless it is group 1: every other group exists for just one keyspace.
+     * that group as deleted, because a group exists for just one keyspace. The metadata group is
+     * the exception, and is never marked.
      */
     public void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
@@ -128,14 +129,14 @@ public final class Routes {
     }
 
     /**
-     * Whether a route leads to a deleted group. If a keyspace is recreated, its new group has a
-     * higher number than the deleted one, because group numbers only grow.
+     * Whether a route leads to a deleted group. Group numbers only grow, so a route is outdated if
+     * its group number is at most that of the keyspace's last deleted group.
      */
     boolean hasEnded(KeyspaceRoute route) {
         return groupNumber(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }
 
-    /** Whether this client has ever seen a keyspace of this name in a group other than group 1. */
+    /** Whether this client has ever seen a keyspace of this name outside the metadata group. */
     public boolean hadOwnGroup(String keyspace) {
         return ofEndedGroups.containsKey(keyspace)
                 || known(keyspace).orElse(Floors.FIRST_GROUP) != Floors.FIRST_GROUP;

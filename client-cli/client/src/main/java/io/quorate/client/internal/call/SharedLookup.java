@@ -37,15 +37,15 @@ public final class SharedLookup<T> {
     private boolean isInFlight;
 
     /**
-     * Creates a lookup that retries transient failures. It finds a keyspace's group, or obtains the
-     * client's registration for exactly-once writes.
+     * Creates a lookup that retries transient failures. Such lookups are used to find a keyspace's
+     * group, and to register the client for exactly-once writes.
      */
     SharedLookup(ClientContext core, Request<T> request) {
         this(core, request, Reason::mayPass, "the keyspace's group was not reached in time");
     }
 
     /**
-     * @param isRetried whether the calls keep waiting after the request has failed for this reason
+     * @param isRetried given the reason why the lookup failed, says whether the calls keep waiting
      * @param timeoutMessage the message for a call that times out while it waits
      */
     SharedLookup(

@@ -70,9 +70,9 @@ final class CallbackThreads implements Executor {
     }
 
     /**
-     * Adds a thread by raising the pool's core size above the current thread count. The thread
-     * count can exceed the old core size, because blocked threads stay alive after the pool
-     * shrinks.
+     * Adds a thread by raising the pool's core size above the current thread count. Adding one to
+     * the old core size might not be enough: blocked threads stay alive after the pool shrinks, so
+     * there can be more threads than the core size.
      */
     private void addThread() {
         int threads = Math.max(pool.getCorePoolSize(), pool.getPoolSize());

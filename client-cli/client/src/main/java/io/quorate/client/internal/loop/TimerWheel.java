@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * A hashed timer wheel for a client's outstanding calls. Arming and disarming cost a few field
  * writes, where the event loop's own queue would cost a heap insertion and an object. A timer fires
- * up to one tick late. Owned by the event loop, which it wakes only while a timer is armed.
+ * up to one tick late. Only the event loop may use the wheel. The wheel wakes the loop only while a
+ * timer is armed.
  */
 public final class TimerWheel {
 

@@ -1,6 +1,6 @@
 /**
- * What calls run on: the event loop and its timers, the clock of leases, and the executors that
- * keep users' code off the loop. It is not API, and must not know gRPC calls or their messages.
+ * The client's event loop and timers, the clock for leases, and the executors that keep users' code
+ * off the loop. This package is not API, and must not depend on gRPC calls or their messages.
  *
  * <p>Start reading at {@code ClientLoop}.
  */

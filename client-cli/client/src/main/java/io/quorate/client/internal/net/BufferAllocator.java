@@ -19,7 +19,7 @@ final class BufferAllocator extends PooledByteBufAllocator {
      */
     private static final int HEADERS_BYTES = 64;
 
-    /** A pool chunk has 2 to the power of this many pages, so the pool grows 2 MiB at a time. */
+    /** Log2 of the number of pages in a pool chunk. The pool grows by one 2 MiB chunk at a time. */
     private static final int PIECE_ORDER = 8;
 
     static final BufferAllocator BUFFERS = new BufferAllocator();

@@ -5,7 +5,7 @@ import io.quorate.client.internal.Log;
 
 /**
  * Monitors a channel's connection. Counts reconnects, and logs when an endpoint becomes unreachable
- * or reachable again. While it cannot connect, it has the host name resolved again.
+ * or reachable again. While the channel cannot connect, triggers new DNS lookups of the host name.
  */
 final class ConnectionMonitor {
 

@@ -20,8 +20,8 @@ import java.util.function.Function;
 
 /**
  * Wraps a call that passes through a user's interceptors. If an interceptor throws, the call fails
- * as if its connection broke. Otherwise the call might hang, or a stream might lose a batch and
- * then match later results to the wrong operations. Runs on the client's event loop.
+ * as if its connection broke. Without this wrapper, the call might hang, or a stream might lose a
+ * batch and then match later results to the wrong operations. Runs on the client's event loop.
  */
 final class GuardedCall<Q, R> extends ClientCall<Q, R> {
 

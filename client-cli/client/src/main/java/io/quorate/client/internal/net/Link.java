@@ -221,8 +221,8 @@ public final class Link {
     }
 
     /**
-     * Tracks whether the request of one attempt may have left. Without a connection, gRPC keeps the
-     * request until there is one, and only then creates its stream. Before that, no byte has left.
+     * Tracks whether one attempt's request may have been sent. gRPC holds a request back until it
+     * has a connection, and only then creates the stream. Until then, no byte has been sent.
      */
     public static final class SendTracker extends ClientStreamTracer.Factory {
 

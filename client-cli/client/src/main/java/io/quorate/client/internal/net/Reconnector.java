@@ -53,9 +53,9 @@ final class Reconnector {
     }
 
     /**
-     * Handles a failed attempt. The endpoint may be a load balancer in front of an unhealthy
-     * member. If so, this reconnects in order to reach another member, at a limited rate. Attempts
-     * that began before the last reconnect are ignored.
+     * Handles a failed attempt of a call. If the endpoint may be a load balancer in front of an
+     * unhealthy member, reconnects in order to reach another member. Reconnects are rate-limited.
+     * Ignores attempts that began before the last reconnect.
      */
     void failed(Routing group, long beganNanos, long nowNanos) {
         if (!group.isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;

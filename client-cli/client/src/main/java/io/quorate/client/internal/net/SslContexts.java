@@ -49,9 +49,9 @@ public final class SslContexts {
     }
 
     /**
-     * A key manager that always presents the certificate. The JDK's key managers withhold a
-     * certificate whose CA the server does not list, so the client would run anonymously instead of
-     * learning that it is rejected.
+     * A key manager that always presents the client's certificate. The JDK's key managers withhold
+     * a certificate whose CA the server does not list. The client would then run anonymously, and
+     * never learn that the server rejects its certificate.
      */
     private static KeyManager alwaysShowing(List<X509Certificate> chain, PrivateKey key) {
         var keys = new AdvancedTlsX509KeyManager();

@@ -49,7 +49,7 @@ public record GroupLeg(
         return new UnaryCall<>(group, method, request, machine(kind), handler);
     }
 
-    /** Wraps the caller's handler, to hide the failures after which the call is routed again. */
+    /** Wraps the caller's handler. If a failed call is rerouted, the caller sees no failure. */
     public <R> ResponseHandler<R> ending(ResponseHandler<R> caller) {
         if (router.isEmpty()) return caller;
         return new ResponseHandler<>() {

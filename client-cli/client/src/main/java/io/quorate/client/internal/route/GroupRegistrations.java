@@ -43,8 +43,8 @@ public final class GroupRegistrations {
     }
 
     /**
-     * Remembers the client's exactly-once registration with group 1, so that any thread can read
-     * it. Does nothing for other groups.
+     * If {@code group} is the metadata group (group 1), stores the client's exactly-once
+     * registration where any thread can read it. Otherwise does nothing.
      */
     void registered(GroupHandle group, Registration there) {
         if (group.number == Floors.FIRST_GROUP) inFirst = Optional.of(there);

@@ -125,9 +125,10 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to send a call to group 1, the default group, although its keyspace was not found.
-     * The keyspaces in group 1 share their leases and MVCC history, so calls about those still work
-     * after one of these keyspaces is deleted. False if the keyspace had its own group.
+     * Whether to send a call to group 1, the default group, although the call's keyspace was not
+     * found. All keyspaces in group 1 share one set of leases and one MVCC history. So lease and
+     * history calls still work after such a keyspace is deleted. False if the keyspace had its own
+     * group.
      */
     private boolean firstGroupStandsIn(Failure why) {
         boolean isMissing =
@@ -150,9 +151,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         if (given.isPresent()) return false;
         int asked = group.number;
         boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
-        // "Lease not found" from group 1 may mean that the cached route is stale, and the keyspace
-        // is now in another group. A lease request names no keyspace, so group 1 cannot redirect
-        // it.
+        // "Lease not found" from the metadata group may mean that the cached route is stale, and
+        // the keyspace is now in another group. A lease request names no keyspace, so the metadata
+        // group cannot redirect the request.
         boolean mayBeOld =
                 asked == Floors.FIRST_GROUP
                         && mode == RoutingMode.KNOWN
@@ -163,8 +164,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
                 isMissing && asked == Floors.FIRST_GROUP && core.routes.known(keyspace).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
-        // Let the call ask group 1 again. The group that just refused the call was deleted with its
-        // keyspace, and the keyspace may have been recreated in group 1.
+        // Let the call ask the metadata group again. The group that just refused it was deleted
+        // with its keyspace, and the keyspace may have been recreated in the metadata group.
         if (asked != Floors.FIRST_GROUP) refusals.remove(Floors.FIRST_GROUP);
         refusals.put(asked, why);
         group = null;

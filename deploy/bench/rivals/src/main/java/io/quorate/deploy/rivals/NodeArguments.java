@@ -3,7 +3,9 @@ package io.quorate.deploy.rivals;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a node is started with. Each list has an address for each member. */
+/**
+ * A node's command-line arguments. Each list holds one address per cluster member.
+ */
 record NodeArguments(
         int index,
         Path directory,
