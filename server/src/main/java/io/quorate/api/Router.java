@@ -35,6 +35,9 @@ import java.util.function.Supplier;
  */
 public final class Router {
 
+    /** The keyspaces of a request that names none. The default keyspace is always in group 1. */
+    private static final List<String> ONLY_DEFAULT = List.of("");
+
     private record Group(GroupCalls calls, Map<String, ServerCallHandler<?, ?>> handlers) {}
 
     private final Supplier<Directory> directory;
@@ -110,6 +113,7 @@ public final class Router {
         if (spec.target().isEmpty() || RedirectHeader.isIn(headers) || namesGroup(headers))
             return Target.NONE;
         Target target = spec.target().get().apply(request);
+        if (target.keyspaces().equals(ONLY_DEFAULT)) return Target.NONE;
         RequestContext context = target.context();
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION

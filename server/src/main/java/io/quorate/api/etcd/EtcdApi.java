@@ -323,9 +323,7 @@ public final class EtcdApi {
      */
     private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
-        unary(
-                method,
-                (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
+        unaryAfter(method, (call, _) -> call.isAdmitted(), serve);
     }
 
     /**
@@ -336,24 +334,32 @@ public final class EtcdApi {
             MethodDescriptor<Q, A> method,
             BiPredicate<Accounts, Q> canSucceed,
             BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
-        unary(
+        unaryAfter(
                 method,
-                (call, request) ->
-                        AuthSwitch.prepare(call, accounts -> canSucceed.test(accounts, request))
-                                .thenCompose(_ -> serve.apply(call, request)));
+                (call, request) -> AuthSwitch.prepare(call, all -> canSucceed.test(all, request)),
+                serve);
     }
 
     /** {@code serve} may throw a gRPC error, which fails the call. */
     private <Q, A extends Message> void unary(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        unaryAfter(method, (_, _) -> completedFuture(null), serve);
+    }
+
+    /** Registers a unary method that is served once {@code precondition} has completed. */
+    private <Q, A extends Message> void unaryAfter(
+            MethodDescriptor<Q, A> method,
+            BiFunction<EtcdCall, Q, CompletableFuture<Void>> precondition,
+            BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         add(
                 method,
                 (call, _) ->
                         ServerCalls.asyncUnaryCall(
                                 (request, responses) -> {
                                     var result =
-                                            completedFuture(request)
-                                                    .thenCompose(its -> serve.apply(call, its));
+                                            precondition
+                                                    .apply(call, request)
+                                                    .thenCompose(_ -> serve.apply(call, request));
                                     whenDone(
                                             call,
                                             result,

@@ -42,7 +42,6 @@ import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
 import io.quorate.wire.AuthorizationHeader;
 
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +85,7 @@ final class EtcdCall {
     private final Attributes connection;
     private final Optional<String> authorization;
     private final Context context;
+    private final CallMeter meter;
     private final Set<Exchange<?, ?>> open = new LinkedHashSet<>();
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
@@ -100,6 +100,7 @@ final class EtcdCall {
         this.connection = connection;
         this.authorization = authorization;
         this.context = context;
+        this.meter = CallMeter.of(context);
     }
 
     static Optional<String> authorization(Metadata headers) {
@@ -158,7 +159,7 @@ final class EtcdCall {
 
     /** Sends a unary response, which counts toward the user's memory limit until it is read. */
     <A extends Message> void respond(StreamObserver<A> responses, A response) {
-        CallMeter.of(context).holdResponse(response);
+        meter.holdResponse(response);
         Responses.send(responses, response);
     }
 
@@ -229,8 +230,7 @@ final class EtcdCall {
 
     /** Makes a unary call, and retries after a transient failure where that is safe. */
     <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
-        List<A> responses = new ArrayList<>(1);
-        return read(method, request, responses::add).thenApply(_ -> responses.getFirst());
+        return attempt(method, request, _ -> true);
     }
 
     /**
@@ -239,6 +239,12 @@ final class EtcdCall {
      * @param goesOn takes a response, and returns whether it wants more; may throw a gRPC error
      */
     <Q extends Message, A> CompletableFuture<Void> read(
+            MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+        return attempt(method, request, goesOn).thenAccept(_ -> {});
+    }
+
+    /** Completes with the last response. */
+    private <Q extends Message, A> CompletableFuture<A> attempt(
             MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
         var attempts = new Attempts<>(method, request, goesOn);
         attempts.next();
@@ -250,11 +256,11 @@ final class EtcdCall {
         private final MethodDescriptor<Q, A> method;
         private final Q request;
         private final Predicate<A> goesOn;
-        private final CompletableFuture<Void> result = new CompletableFuture<>();
+        private final CompletableFuture<A> result = new CompletableFuture<>();
         private final long startNanos = System.nanoTime();
         private Optional<Exchange<Q, A>> current = Optional.empty();
         private Optional<Future<?>> timer = Optional.empty();
-        private boolean hasResponded;
+        private Optional<A> last = Optional.empty();
 
         Attempts(MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
             this.method = method;
@@ -307,11 +313,11 @@ final class EtcdCall {
 
         @Override
         public void received(A response) {
-            hasResponded = true;
+            last = Optional.of(response);
             try {
                 if (goesOn.test(response)) return;
                 current.orElseThrow().cancel();
-                result.complete(null);
+                result.complete(response);
             } catch (StatusRuntimeException refusal) {
                 current.orElseThrow().cancel();
                 result.completeExceptionally(refusal);
@@ -322,20 +328,20 @@ final class EtcdCall {
         public void ended(Optional<StatusRuntimeException> failure) {
             timer.ifPresent(running -> running.cancel(false));
             if (failure.isEmpty()) {
-                result.complete(null);
+                result.complete(last.orElse(null));
                 return;
             }
             ErrorDetail detail = GrpcErrors.detailOf(failure.get());
             boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
-            if (!hasResponded && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
+            if (last.isEmpty() && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
                 result.completeExceptionally(EtcdAvailability.turnedAway());
                 return;
             }
-            if (hasResponded || !hasTime || !mayPass(detail)) {
+            if (last.isPresent() || !hasTime || !mayPass(detail)) {
                 result.completeExceptionally(failure.get());
                 return;
             }
-            CallMeter.of(context).holdAtLeast(request.getSerializedSize());
+            meter.holdAtLeast(request.getSerializedSize());
             var _ = pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs())).thenRun(this::next);
         }
 

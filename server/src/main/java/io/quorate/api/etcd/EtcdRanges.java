@@ -12,6 +12,7 @@ import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeResponse;
@@ -34,6 +35,13 @@ final class EtcdRanges {
 
     CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
         RangeQuery query = RangeQuery.of(request);
+        if (isGet(query) && !query.isOfPast())
+            return get(call, query)
+                    .thenApply(
+                            found ->
+                                    toEtcd(query, found)
+                                            .setHeader(call.header(found.getHeader()))
+                                            .build());
         // Catch up with the leader first: as in etcd, the response header carries the newest
         // revision, even for a read at a past revision.
         CompletableFuture<Void> current =
@@ -65,8 +73,7 @@ final class EtcdRanges {
     }
 
     private CompletableFuture<Etcd.RangeResponse.Builder> read(EtcdCall call, RangeQuery query) {
-        if (query.keys().isEmpty() || (query.keys().isOne() && !query.isFiltered()))
-            return get(call, query);
+        if (isGet(query)) return get(call, query).thenApply(found -> toEtcd(query, found));
         if (query.showsNoKeys())
             return count(call, query, query.context(), Etcd.RangeResponse.newBuilder());
         var page = new Pages(call, query, true);
@@ -75,27 +82,23 @@ final class EtcdRanges {
                         _ -> page.isComplete ? counted(call, query, page) : inTurn(call, query));
     }
 
-    private static CompletableFuture<Etcd.RangeResponse.Builder> get(
-            EtcdCall call, RangeQuery query) {
-        var get =
-                GetRequest.newBuilder()
-                        .setContext(query.context())
-                        .setKey(query.keys().start())
-                        .build();
-        return call.ask(KvGrpc.getGetMethod(), get)
-                .thenApply(
-                        found -> {
-                            var response = Etcd.RangeResponse.newBuilder();
-                            response.getHeaderBuilder()
-                                    .setRevision(found.getHeader().getRevision());
-                            if (!found.hasKv() || query.keys().isEmpty()) return response;
-                            KeyValue kv =
-                                    query.request().getKeysOnly()
-                                            ? found.getKv().toBuilder().clearValue().build()
-                                            : found.getKv();
-                            if (!query.showsNoKeys()) response.addKvs(EtcdKeys.toEtcd(kv));
-                            return response.setCount(1);
-                        });
+    /** Whether a get of one key answers the query. An empty range also uses one, for its header. */
+    private static boolean isGet(RangeQuery query) {
+        return query.keys().isEmpty() || (query.keys().isOne() && !query.isFiltered());
+    }
+
+    private static CompletableFuture<GetResponse> get(EtcdCall call, RangeQuery query) {
+        var get = GetRequest.newBuilder().setContext(query.context()).setKey(query.keys().start());
+        return call.ask(KvGrpc.getGetMethod(), get.build());
+    }
+
+    private static Etcd.RangeResponse.Builder toEtcd(RangeQuery query, GetResponse found) {
+        var response = Etcd.RangeResponse.newBuilder();
+        if (!found.hasKv() || query.keys().isEmpty()) return response;
+        KeyValue kv = found.getKv();
+        if (query.request().getKeysOnly()) kv = kv.toBuilder().clearValue().build();
+        if (!query.showsNoKeys()) response.addKvs(EtcdKeys.toEtcd(kv));
+        return response.setCount(1);
     }
 
     private CompletableFuture<Etcd.RangeResponse.Builder> inTurn(EtcdCall call, RangeQuery query) {

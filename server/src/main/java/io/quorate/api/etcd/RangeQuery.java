@@ -12,6 +12,11 @@ import io.quorate.v1.TxnRead;
 /** An etcd range request in Quorate's terms. As in etcd, a negative limit or minimum means 0. */
 record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
+    private static final RequestContext EVENTUAL =
+            RequestContext.newBuilder().setLevel(ConsistencyLevel.EVENTUAL).build();
+    private static final RequestContext LINEARIZABLE =
+            RequestContext.newBuilder().setLevel(ConsistencyLevel.LINEARIZABLE).build();
+
     /** Validates a range request. Throws etcd's error if it is invalid. */
     static RangeQuery of(Etcd.RangeRequest request) {
         var keys = new EtcdKeys(request.getKey(), request.getRangeEnd());
@@ -99,12 +104,7 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
     RequestContext context() {
         if (isOfPast()) return at(request.getRevision());
-        return RequestContext.newBuilder()
-                .setLevel(
-                        request.getSerializable()
-                                ? ConsistencyLevel.EVENTUAL
-                                : ConsistencyLevel.LINEARIZABLE)
-                .build();
+        return request.getSerializable() ? EVENTUAL : LINEARIZABLE;
     }
 
     static RequestContext at(long revision) {

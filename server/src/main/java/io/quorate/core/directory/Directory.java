@@ -58,9 +58,10 @@ public record Directory(
     }
 
     public Optional<KeyspaceLocation> named(String name) {
-        return locations.stream()
-                .filter(location -> location.keyspace().name().equals(name))
-                .findAny();
+        for (KeyspaceLocation location : locations) {
+            if (location.keyspace().name().equals(name)) return Optional.of(location);
+        }
+        return Optional.empty();
     }
 
     /** Whether a group number is retired: no group has it now, and none ever will. */
