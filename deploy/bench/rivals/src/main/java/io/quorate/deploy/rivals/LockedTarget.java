@@ -11,9 +11,7 @@ import java.util.function.Consumer;
  */
 final class LockedTarget implements Target {
     interface Request {
-        /**
-         * Sends a key's request. {@code end} later gets the failure's kind; empty on success.
-         */
+        /** Sends a key's request. {@code end} later gets the failure's kind; empty on success. */
         void send(int key, Consumer<Optional<String>> end);
     }
 

@@ -3,9 +3,7 @@ package io.quorate.deploy.rivals;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A node's command-line arguments. Each list holds one address per cluster member.
- */
+/** A node's command-line arguments. Each list holds one address per cluster member. */
 record NodeArguments(
         int index,
         Path directory,
