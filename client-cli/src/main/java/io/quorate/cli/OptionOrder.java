@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Allows each option before or after its command's name. picocli accepts the options of a command
- * only after the name, as in {@code kvctl put --session F k v}.
+ * Lets the user put an option before or after its subcommand's name. On its own, picocli accepts
+ * the option only after the name, as in {@code kvctl put --session F k v}.
  */
 final class OptionOrder {
 

@@ -27,8 +27,8 @@ final class PlaygroundRelay {
     private static final Pattern HELLO = Pattern.compile("\\x1a\\x02n(\\d)\\x22\\x02n(\\d)");
 
     /**
-     * How far into a connection to search for the {@code Hello} message, which names its two nodes.
-     * If none is found, no simulated partition cuts the connection.
+     * How many bytes at the start of a connection to search for the {@code Hello} message, which
+     * names the two nodes. Simulated partitions do not affect a connection without that message.
      */
     private static final int OPENING_BYTES_MAX = 4096;
 

@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 
 import java.util.Optional;
 
-/** The header that carries a token or an API key, as RFC 6750 writes it. */
+/** The {@code authorization} header, with a token or API key as a bearer token (RFC 6750). */
 public final class AuthorizationHeader {
 
     public static final Metadata.Key<String> KEY =

@@ -52,9 +52,9 @@ public final class BackupFrame {
     }
 
     /**
-     * Writes the header. A backup of several groups also gets a random id. Without the id, two
-     * backups could begin with the same bytes, because both may begin with the same snapshot of the
-     * metadata group.
+     * Writes the header. If the backup has several groups, the header includes a random id, so that
+     * no two such backups begin with the same bytes. Their first part, the metadata group's
+     * snapshot, may be identical.
      */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {

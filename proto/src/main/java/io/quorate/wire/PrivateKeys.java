@@ -24,7 +24,7 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** Reads a private key. It must match {@code pair}, the public key in {@code certificate}. */
+    /** Reads a private key, and checks that it matches the certificate's public key. */
     static PrivateKey read(PemFile file, PublicKey pair, Path certificate)
             throws CertificateFileException {
         PemFile.Block block =

@@ -76,8 +76,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
     }
 
     /**
-     * The steps of one call, in order. A step may wait until a token is verified, or until this
-     * node has caught up with the leader. Whatever the client sends meanwhile is queued.
+     * Takes one call through its checks, in order. A check may have to wait for a token to be
+     * verified, or for this node to catch up with the leader. Meanwhile, client input is queued.
      */
     private final class Dispatch<Q, A> extends ServerCall.Listener<Q>
             implements AccessControl.OpenStream {

@@ -45,8 +45,8 @@ public record HeaderChecks(
         if (cluster != null && !cluster.equals(ClusterHeader.text(clusterId)))
             throw lostDisk.get().orElseGet(() -> wrongCluster(cluster));
 
-        // Refuse a client that has seen a later epoch, which means a later failover or restore.
-        // Another site may have been promoted without this node knowing.
+        // The epoch rises at each failover or restore. Refuse a client that has seen a later epoch
+        // than this node has: another site may have been promoted without this node knowing.
         long epoch = EpochHeader.of(headers);
         if (epoch > 0 && isBeforeEpoch.test(epoch)) throw GrpcErrors.epochNotReached(epoch);
 

@@ -123,7 +123,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         inContext(() -> event.accept(service.orElseThrow()));
     }
 
-    /** Runs service code in the call's context. If it throws, closes the call to free memory. */
+    /** Runs a step in the call's context. If the step throws, closes the call to free memory. */
     private void inContext(Runnable step) {
         boolean hasReturned = false;
         try {
@@ -161,7 +161,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         caller.ended(Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
     }
 
-    /** Ends the call. The service may be sending a response now, so it is told in a later task. */
+    /** Ends the call. Tells the service in a later task, as it may be sending a response now. */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
         requests.clear();

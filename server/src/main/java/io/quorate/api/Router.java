@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  */
 public final class Router {
 
-    /** The keyspaces of a request that names none. The default keyspace is always in group 1. */
+    /** What a request uses if it names no keyspace: the default one, always in group 1. */
     private static final List<String> ONLY_DEFAULT = List.of("");
 
     private record Group(GroupCalls calls, Map<String, ServerCallHandler<?, ?>> handlers) {}
@@ -118,15 +118,16 @@ public final class Router {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Do not route exactly-once writes and session requests by keyspace. A client id is valid
-        // in only one group, and the Java client 0.1.0 assumes that all of a session's revisions
-        // come from group 1. So these requests go to group 1, the default. If the keyspace is in
-        // another group, group 1 returns an error that tells the client which header to set.
+        // Send exactly-once writes to the default group, group 1, whatever their keyspace: a client
+        // id is valid in only one group. Do the same for session requests, unless they ask for
+        // automatic routing: the Java client 0.1.0 assumes that a session's revisions all come from
+        // group 1. If the keyspace is in another group, group 1 returns an error that tells the
+        // client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum keyspace. The client sends the required
-        // quorum options and causal contexts only after it has learned the keyspace's kind. So let
-        // group 1, the default group, refuse the request with an error that names the kind. A Java
-        // client is recognized by its cluster header.
+        // Do not route a Java client's request to a quorum keyspace: the client omits the required
+        // quorum options and causal contexts until it knows that the keyspace is one. The request
+        // goes to group 1 (the default) instead, whose error tells the client the keyspace's kind.
+        // A Java client is recognized by its cluster header.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }
@@ -143,7 +144,7 @@ public final class Router {
 
     /**
      * The group or quorum keyspace that serves the request's keyspaces. Empty if the routing table
-     * does not list them; it never lists the keyspaces of group 1, the default group.
+     * does not list them. Keyspaces of group 1, the metadata group, are never listed there.
      */
     Optional<GroupId> locate(Target target) {
         return lowest(target)

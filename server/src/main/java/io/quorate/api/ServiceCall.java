@@ -36,7 +36,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private boolean isClosed;
     private volatile boolean isRefused;
 
-    /** The service runs in {@code context}. */
+    /** Wraps a call. The service's code will run with {@code context} as its gRPC context. */
     ServiceCall(ServerCall<Q, A> call, Context context) {
         super(call);
         this.context = context;

@@ -263,9 +263,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with the metadata group, which holds the users. That requires a
-     * known leader of the group. Each call that returns true also saves the commit index, and later
-     * calls return false until this node has applied that index.
+     * Whether this node keeps up with the metadata group, which holds the users. The node must know
+     * the group's leader, and must have applied the log up to the commit index that it saw when
+     * this method last returned true.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

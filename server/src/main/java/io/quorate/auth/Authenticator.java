@@ -29,7 +29,7 @@ final class Authenticator {
     private final Map<String, User> byName = new HashMap<>();
     private final Map<String, User> byApiKey = new HashMap<>();
 
-    /** Caches API keys, to avoid a hash per call. Holds only valid keys, so it is bounded. */
+    /** Caches verified API keys, to avoid a hash per call. Invalid keys cannot make it grow. */
     private final Map<String, Credential> usedApiKeys = new HashMap<>();
 
     Authenticator(KnownRights known, RightsSync sync, Tokens tokens) {
@@ -59,8 +59,8 @@ final class Authenticator {
     }
 
     /**
-     * The call's credential, from its authorization header or else its certificate. Empty if the
-     * header may hold a token that is not verified yet.
+     * The call's credential: from its authorization header, or from its certificate if it has no
+     * header. Empty if the header holds neither an API key nor an already verified token.
      */
     Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
         if (header.isEmpty()) return Optional.of(certificate(remote));
@@ -106,8 +106,9 @@ final class Authenticator {
     }
 
     /**
-     * The caller that a credential authenticates now, if any. A sign-out or changed password is
-     * detected later, when authorization compares the caller's generation number with the user's.
+     * The caller that this credential identifies; empty if the credential is not valid now. This
+     * method does not notice a sign-out or a password change. Authorization does so later: it
+     * compares the credential's generation number with the user's current one.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {

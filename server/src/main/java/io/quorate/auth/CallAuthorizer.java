@@ -44,10 +44,10 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller seems to lack a permission, but the call is not refused yet, because it may be
-         * a retry of a write that is already applied. The permission may also have just been
-         * granted, so this node first catches up with the leader. Then the call goes on, and a
-         * later check decides.
+         * The caller seems to lack a permission, but the call is not refused here: it may be a
+         * retry of a write that was already applied. This node first catches up with the leader, in
+         * case the permission was just granted. The call then proceeds either way, and a later
+         * permission check allows or refuses it.
          */
         record Doubtful() implements Verdict {}
 
@@ -239,8 +239,8 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse to enable open mode if this node is configured to reject anonymous callers. In
-        // open mode only anonymous callers have root's rights, so nobody could sign in or add a
+        // Open mode gives root's rights to anonymous callers only. If this node is configured to
+        // reject anonymous callers, refuse to enable open mode: nobody could then sign in or add a
         // user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
@@ -324,9 +324,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. In two cases, a request passes here even though the caller lacks a
-     * right. In a pipeline, each operation is checked later by itself. An exactly-once write may be
-     * the retry of a write that succeeded, so only the state machine may refuse it.
+     * Authorizes one request. Two kinds pass here even if the caller lacks a right. A pipeline
+     * request passes because each of its operations is checked later. An exactly-once write passes
+     * because it may be the retry of a write that succeeded, so only the state machine may deny it.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // Only root, or a user who signed in with a password and so has a token, may set a

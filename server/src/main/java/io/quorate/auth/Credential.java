@@ -57,6 +57,6 @@ sealed interface Credential {
         }
     }
 
-    /** The caller as named by the member that forwarded the call. */
+    /** The identity of a forwarded call's caller, as stated by the forwarding member. */
     record Forwarded(Caller caller) implements Credential {}
 }

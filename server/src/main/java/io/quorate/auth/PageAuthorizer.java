@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Futures
- * complete on the event loop with the user's name or a {@link CallFailedException}.
+ * Authorizes HTTP requests by the same rules as gRPC calls. Thread-safe. Each future completes on
+ * the event loop, with the user's name or a {@link CallFailedException}.
  */
 public record PageAuthorizer(AccessControl node, Executor loop) {
 
@@ -83,8 +83,8 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
 
         /**
          * Authorizes the request. Before refusing, this node fetches the latest users and rights
-         * from the leader, and checks again. If that fetch fails, the node decides from its local
-         * copy. A wrong refusal does little harm, because the user can reload the page.
+         * from the leader, and checks again. If that fetch fails, the node uses its possibly stale
+         * copy. That may refuse a valid request, but the user can just reload the page.
          */
         private void authorize(Credential credential) {
             authorizer.setCredential(credential);

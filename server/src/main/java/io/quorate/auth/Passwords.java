@@ -41,7 +41,7 @@ public final class Passwords {
      */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** HMACs of wrong passwords. A repeated guess reveals nothing, so it is not rate-limited. */
+    /** HMACs of failed sign-ins. A repeat tests no new password, so it is not rate-limited. */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /** The number of pending checks per client network. */
@@ -69,10 +69,10 @@ public final class Passwords {
     }
 
     /**
-     * Checks a password. An unknown user gets the same refusal as a wrong password, after the same
-     * time. The rate limit of the client's address counts each wrong guess that is not a repeat. It
-     * also counts each guess that is dropped because the queue is full. It never counts a password
-     * that is found correct.
+     * Checks a password. An unknown user is refused with the same error and delay as a wrong
+     * password. Two kinds of attempts count toward the rate limit of the client's address: a wrong
+     * password that was not tried before, and an attempt dropped because the queue is full. A
+     * password that is found correct never counts.
      */
     public void check(
             Optional<User> user,

@@ -32,7 +32,9 @@ import java.util.function.Predicate;
  */
 public final class Permit {
 
-    /** The most keys of a lease that the event loop reads to authorize revoking it. */
+    /**
+     * Authorizing a lease revocation checks at most this many keys, as it runs on the event loop.
+     */
     private static final int LEASE_KEYS_MAX = 1_000;
 
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);

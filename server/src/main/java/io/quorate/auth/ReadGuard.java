@@ -8,7 +8,7 @@ import io.quorate.core.state.mvcc.KeySpan;
 
 import java.util.Optional;
 
-/** Authorizes a read against the state that serves it. */
+/** Authorizes a read, using the permissions in the same state machine that serves the read. */
 public interface ReadGuard {
 
     Access authorize(KeyValueMachine state, int keyspace);

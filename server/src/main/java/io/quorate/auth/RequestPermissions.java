@@ -127,8 +127,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether a backup sent this read, to find a replica that has all of a quorum keyspace's data.
-     * Such a read needs only the backup permission, as a backup reveals all keys anyway.
+     * Whether this read comes from a backup that is looking for a complete replica of a quorum
+     * keyspace. Such a read needs only the backup permission, as a backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
@@ -147,8 +147,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     /**
      * Whether only the state machine may deny a request. This holds for exactly-once writes, which
-     * may be retries. The first attempt may have been applied before the user lost the permission,
-     * so a "not done" response from this class could be false.
+     * may be retries. The first attempt may have been applied before the user lost the permission.
+     * A denial here would then wrongly tell the client that the write had no effect.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

@@ -103,7 +103,7 @@ public final class Secrets {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Code that uses only cryptographic algorithms that every JDK has. */
+    /** Cryptographic code that needs only algorithms that every JDK provides. */
     interface Algorithm<T> {
         T run() throws GeneralSecurityException;
     }

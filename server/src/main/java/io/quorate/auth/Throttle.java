@@ -25,7 +25,7 @@ final class Throttle {
     private final String what;
     private final LongSupplier clock;
 
-    /** {@code what} describes the attempts in the error message. */
+    /** {@code what} names the limited action in error messages, such as "attempts to sign in". */
     Throttle(String what, LongSupplier clock) {
         this.what = what;
         this.clock = clock;

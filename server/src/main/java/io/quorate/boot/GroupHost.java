@@ -194,7 +194,7 @@ final class GroupHost {
 
     /**
      * Reserves file descriptors for one more store, by lowering the limit on client connections.
-     * Returns false if there are too few.
+     * Returns false if not enough descriptors are free.
      */
     private boolean reserveDescriptors(KeyspaceLocation location) {
         FileDescriptorBudget descriptors = node.budgets().descriptors();

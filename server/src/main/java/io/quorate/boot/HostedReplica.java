@@ -36,7 +36,7 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
     /** Stops serving, because the group was deleted. Call only on the event loop. */
     abstract void unregister();
 
-    /** Whether the replica has completed the cluster's last membership change. Event loop only. */
+    /** Whether this group or ring has adopted the cluster's latest membership. Event loop only. */
     abstract boolean hasSyncedMembers(Members cluster);
 
     /** How far the replica has caught up since this node started. Call only on the loop. */

@@ -60,8 +60,8 @@ final class HostedRing extends HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        // Whether this node was removed and should stop serving the keyspace. If a
-                        // standby site's promotion removed this node, the node keeps serving,
+                        // Whether to stop serving the keyspace because this node was removed. A
+                        // node that was removed by the promotion of a standby site keeps serving,
                         // because it may have the only copy of the data.
                         () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
                         () -> rings.limitsOf(id).orElse(location.keyspace().limits()));

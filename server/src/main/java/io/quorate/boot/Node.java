@@ -220,7 +220,7 @@ public final class Node implements AutoCloseable {
         host.fatal().accept(failure);
     }
 
-    /** Halts the loop and the journal without blocking: step one of {@link #halt}. Thread-safe. */
+    /** Begins {@link #halt}: stops the event loop and the journal. Non-blocking, thread-safe. */
     void stopTurns() {
         isHalted = true;
         threads.loop().halt();
@@ -243,8 +243,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Warns if clients need a certificate but the console is open to anybody. The console needs no
-     * certificate, because its calls stay inside this process.
+     * Warns if clients need a certificate but the console is open to anybody. The console bypasses
+     * the certificate check, because it calls the node from inside this process.
      */
     private static void warnOfOpenConsole(KvdConfig config, NodeStorage storage) {
         if (config.tls().clientCerts() != TlsSettings.ClientCerts.DEMAND
@@ -394,7 +394,7 @@ public final class Node implements AutoCloseable {
         close(timeout, Duration.ofMillis(DRAIN_MILLIS_MAX));
     }
 
-    /** {@code drainTimeout} is how long clients may take to get their responses. */
+    /** Stops the node gracefully. Clients get up to {@code drainTimeout} for their responses. */
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
         stopBackgroundWork();

@@ -23,9 +23,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 
 /**
- * The replicas that this node holds, and the roster: the list of those that it should hold. {@link
- * GroupHost} adds and removes them. Components that are built before the replicas find them here.
- * Any thread may call this.
+ * The replicas that this node holds, and the roster, which lists the replicas that it should hold.
+ * {@link GroupHost} adds and removes replicas. Components that are created before the replicas use
+ * this registry to look them up later. Thread-safe.
  */
 final class ReplicaRegistry {
 

@@ -142,7 +142,8 @@ final class ServingGate {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // Do not warn a joining node about lost disks: it joins members that have data.
+                // The warning below is for a node that believes its cluster is new. A joining node
+                // does not need it, because it joins members that have data.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

@@ -15,7 +15,7 @@ public final class FieldCount {
     /** The deepest nesting of messages, as in protobuf's own parser. */
     private static final int DEPTH_MAX = 100;
 
-    /** How many numbers of a packed list take as much memory as one object. */
+    /** This many bytes of a packed list of numbers count as one allocated object. */
     private static final int NUMBERS_PER_OBJECT = 8;
 
     private final CodedInputStream input;

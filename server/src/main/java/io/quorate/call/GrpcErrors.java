@@ -282,7 +282,7 @@ public final class GrpcErrors {
 
     /**
      * The error that this member returns when it lags behind the client's session. If another
-     * member is known to have caught up, the error names that member instead of a retry delay.
+     * member is known to have caught up, the error points the client there, and has no retry delay.
      */
     private StatusRuntimeException behind(Failure.Behind behind) {
         var detail = ApiError.BEHIND.detail();
@@ -315,9 +315,9 @@ public final class GrpcErrors {
     }
 
     /**
-     * Shortens an error message, which may quote the caller's input. gRPC sends the message twice
-     * in headers, with up to nine bytes for each character. Oversized headers would close the
-     * connection, with all its calls.
+     * Shortens an error message, which can be long because it may quote the caller's input. The
+     * message is sent twice in gRPC headers, and escaping can turn one character into nine bytes.
+     * Oversized headers would close the connection and end all its calls.
      */
     private static String truncate(String message) {
         int length = message.codePointCount(0, message.length());

@@ -14,7 +14,7 @@ public final class Observers {
         return of(_ -> {}, onError);
     }
 
-    /** An observer of one response, which has nothing more to do when the call completes. */
+    /** An observer for a call with a single response. Its {@code onCompleted} does nothing. */
     public static <T> StreamObserver<T> of(Consumer<T> onNext, Consumer<Throwable> onError) {
         return of(onNext, onError, () -> {});
     }

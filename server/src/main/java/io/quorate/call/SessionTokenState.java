@@ -44,8 +44,8 @@ public final class SessionTokenState {
     private static final int UNKNOWN_FIELDS_MAX = 1_024;
 
     /**
-     * The minimum state that the session must see in each group and ring (its floors). Kept
-     * serialized, because the parsed form can take a hundred times the memory.
+     * The token's content: for each group and quorum keyspace, the oldest state that the session
+     * may see. Kept serialized, because the parsed form can take a hundred times the memory.
      */
     private final ByteString content;
 
@@ -153,8 +153,8 @@ public final class SessionTokenState {
 
     /**
      * If the session token is full, drops its entries for deleted groups. The entry with the
-     * highest group number always stays. A member that does not know that group number can then
-     * tell that its own list of keyspaces is stale.
+     * highest group number stays even if that group is deleted. It lets a member that has not yet
+     * heard of that group detect that its own list of keyspaces is stale.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -248,8 +248,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the session guarantees require this write to follow the session's
-     * reads or writes in another quorum keyspace. Nothing can enforce that order.
+     * Throws a gRPC error if the session guarantees require this write to be ordered after the
+     * session's reads or writes in another quorum keyspace. The cluster cannot enforce that order.
      */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();
@@ -306,7 +306,7 @@ public final class SessionTokenState {
         return sealed(with(made, readFloor, Math.max(writeFloor, made.revision())));
     }
 
-    /** The session's token after a command that has read and written. */
+    /** The session token after a command that both read and wrote at {@code met}'s revision. */
     ByteString afterBoth(Floor met) {
         return sealed(withBoth(met));
     }
@@ -325,8 +325,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Copies the session token's per-group revisions, and sets this group's revisions to {@code
-     * read} and {@code write}. Changes nothing if {@code now} has an earlier epoch than the token.
+     * The session token's revisions, with this group's replaced by {@code read} and {@code write}.
+     * Returns them unchanged if {@code now} is from an earlier epoch than the token.
      */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();

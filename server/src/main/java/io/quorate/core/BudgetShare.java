@@ -36,8 +36,8 @@ public final class BudgetShare {
     }
 
     /**
-     * The most that this many shares of a budget of {@code max} can hold together. One share may
-     * fill the budget, and each of the others still gets its guaranteed minimum.
+     * The most that {@code shares} shares can hold together, given a budget of {@code max}. It can
+     * exceed {@code max}: one share may fill the budget, and each other still gets its minimum.
      */
     public static long heldMax(long max, int shares) {
         return shares == 0 ? 0 : max + (shares - 1) * (max / GUARANTEED_DIVISOR);

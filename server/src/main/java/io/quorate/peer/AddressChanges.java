@@ -34,8 +34,8 @@ final class AddressChanges {
     private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A member's change of address. {@code from} is the address that the log had for the member
-     * when the member restarted. If the log now has a different address, this move is outdated.
+     * A member has restarted at the new address {@code to}. At that time, the replicated log listed
+     * it at {@code from}. If the log no longer lists it at {@code from}, this move is outdated.
      */
     private record Move(String from, String to) {}
 
@@ -60,7 +60,7 @@ final class AddressChanges {
      * Periodically proposes the members' new addresses that are not in the log yet. Only the leader
      * proposes.
      *
-     * @param isThere tests that a member was found at an address, and that all members can dial it
+     * @param isThere whether a member was seen at an address that all members can connect to
      */
     void record(long nowNanos, Members members, BiPredicate<NodeId, String> isThere) {
         if (moves.isEmpty() || nowNanos - recordedNanos < RECORD_NANOS) return;
@@ -101,8 +101,8 @@ final class AddressChanges {
         }
         boolean areFree = false;
         while (!areFree) {
-            // Repeat until nothing changes: a member whose move is dropped keeps its old address,
-            // which may be the address that another member moves to.
+            // Drop each move to an address that is taken. Repeat, because a member whose move is
+            // dropped keeps its old address, which another member may be moving to.
             areFree = !missing.entrySet().removeIf(move -> isTaken(move, missing, members));
         }
         return Collections.unmodifiableSortedMap(missing);

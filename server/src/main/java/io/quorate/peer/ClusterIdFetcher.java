@@ -67,8 +67,8 @@ public final class ClusterIdFetcher {
     }
 
     /**
-     * Fails if the cluster runs another engine. The members would refuse this node, and its new
-     * data directory would record the wrong engine.
+     * Fails if the cluster runs a different consensus engine than this node. Otherwise this node
+     * would record the wrong engine in its new data directory, and the members would refuse it.
      */
     private static void requireEngine(String ofCluster, EngineKind own) throws IOException {
         if (ofCluster.equals(own.word())) return;

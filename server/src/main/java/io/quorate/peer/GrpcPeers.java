@@ -114,8 +114,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Sets which removed nodes may still connect. These are the nodes of the old site after a
-     * standby site was promoted. They must be able to connect to learn of the promotion.
+     * Sets which removed nodes may still connect. After a standby site is promoted, the old primary
+     * site's nodes are removed. They must still be able to connect, to learn of the promotion.
      */
     public void admit(Predicate<NodeId> fenced) {
         isFenced = fenced;
@@ -205,8 +205,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Called when this node first appears in the logged membership. Records an address change if
-     * the operator has declared that this node moved, and the membership lists a different address.
+     * Called when this node first appears in the membership in the log. Records this node's new
+     * address, if the operator has declared a move and the membership still has another address.
      */
     private void onSelfInLog(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
@@ -316,8 +316,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Whether the given member answers at this address, and all members can connect to the address.
-     * For an IPv6 address, that requires the cluster to support IPv6.
+     * Whether the given member answers at this address, and the address is usable by all members.
+     * An IPv6 address is usable only if the cluster supports IPv6.
      */
     private boolean isAt(NodeId member, String address) {
         Address there = Address.parse(address);

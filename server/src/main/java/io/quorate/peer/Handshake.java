@@ -139,9 +139,10 @@ record Handshake(
     }
 
     /**
-     * The "lost its disk" refusal for a peer that has a member's name and address, but another
-     * cluster id. This happens in a restored cluster, whose id is derived from the backup. A member
-     * that restarts on an empty disk lacks the backup, and so computes a different cluster id.
+     * Recognizes a member that lost its disk, although it reports another cluster id, and returns
+     * the "lost its disk" refusal. The peer must have that member's name and address. This happens
+     * in a restored cluster, whose id is derived from the backup: a member that restarts on an
+     * empty disk lacks the backup, and so computes a different id.
      */
     private Optional<String> lostDiskOfNonMember(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))

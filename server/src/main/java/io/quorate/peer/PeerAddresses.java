@@ -31,7 +31,7 @@ final class PeerAddresses {
     private int cursor;
     private int failures;
 
-    /** Records the address to which the peer has moved, and dials it next. */
+    /** Records the peer's new address, and makes it the next one to dial. */
     void movedTo(Address address) {
         moved = Optional.of(address);
         cursor = all().indexOf(address);
@@ -72,7 +72,7 @@ final class PeerAddresses {
         return all.get(cursor % all.size());
     }
 
-    /** The timeout for the next attempt; empty if the peer has only one candidate address. */
+    /** The timeout for the next connection attempt; empty if there is no other address to try. */
     Optional<Long> connectTimeoutMillis() {
         if (all().size() == 1) return Optional.empty();
         return Optional.of(

@@ -10,7 +10,10 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** This node's {@link ClockOffsets}, fed from its machine's clocks. Thread-safe. */
+/**
+ * Estimates how far this node's clock and its peers' clocks are from each other. A thread-safe
+ * wrapper that supplies {@link ClockOffsets} with this machine's time.
+ */
 public final class PeerClocks {
 
     private final ClockOffsets offsets = new ClockOffsets();

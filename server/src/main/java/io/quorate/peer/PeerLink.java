@@ -140,9 +140,10 @@ final class PeerLink {
 
     /**
      * Opens a replacement stream when the connection stops taking new calls. Such a connection may
-     * soon be closed, because its certificate is no longer trusted. Replacing the stream first
-     * keeps the link to the peer unbroken. If the link broke, the peer would assume that its leader
-     * is dead. Also, writes that were forwarded to a ring replica would not be retried.
+     * soon be closed, because its certificate is no longer trusted. Replacing the stream before
+     * then keeps the link to the peer unbroken. A broken link would do harm in two ways. If this
+     * node leads, the peer would assume that its leader is dead. And writes in flight to a replica
+     * of a quorum keyspace would not be retried.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;
@@ -175,9 +176,9 @@ final class PeerLink {
     }
 
     /**
-     * Switches to the peer's new address. The peer announces that address in every handshake. Only
-     * the first announcement closes the connection to the old address. If every announcement did,
-     * two peers with unreachable new addresses would keep closing each other's working connections.
+     * Switches to the peer's new address, which the peer repeats in every handshake. The connection
+     * to the old address is closed only the first time. Otherwise two peers whose new addresses are
+     * unreachable would close each other's working connections again and again.
      */
     void moveTo(Address address) {
         addresses.movedTo(address);

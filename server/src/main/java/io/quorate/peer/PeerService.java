@@ -35,8 +35,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
     /**
-     * How many refused handshakes are remembered, so that a repeated one is not logged again. This
-     * is more than a cluster has members.
+     * How many refused handshakes are remembered, so that a repeated refusal is not logged again.
+     * The limit is higher than the number of members in any cluster.
      */
     private static final int LOGGED_REFUSALS_MAX = 64;
 
@@ -75,7 +75,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         LOG.warn("hello from '{}' refused: {}", from, reason);
     }
 
-    /** One stream from a peer. On the loop. */
+    /** One incoming stream from a peer. Runs on the event loop. */
     private final class Inbound implements StreamObserver<PeerFrame> {
 
         private final ServerCallStreamObserver<PeerWelcome> responses;

@@ -103,7 +103,7 @@ public final class ProbeLinks {
         return Optional.ofNullable(open.get(peer)).flatMap(PeerLink::remoteSocket);
     }
 
-    /** Sends a message on the link to a node, while it is open. */
+    /** Sends a probe message to a peer. Drops the message if no link to that peer is open. */
     public void send(NodeId peer, ByteBuffer message) {
         if (open.containsKey(peer)) open.get(peer).sendProbe(ByteString.copyFrom(message));
     }

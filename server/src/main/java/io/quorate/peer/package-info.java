@@ -1,6 +1,6 @@
 /**
- * The links between members: handshakes, the streams of messages, and where each peer is. It must
- * not know clients' calls, nor the messages of any engine.
+ * The links between members: handshakes, the streams of messages, and each peer's address. This
+ * package must not depend on client calls, or on the message types of any engine.
  *
  * <p>Start reading at {@link io.quorate.peer.GrpcPeers}.
  */

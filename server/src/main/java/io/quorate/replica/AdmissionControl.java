@@ -130,7 +130,7 @@ final class AdmissionControl {
         }
     }
 
-    /** Whether the change is a site switchover, which the cluster version does not support yet. */
+    /** Whether the change is a site switchover while the cluster version is too old for one. */
     private boolean takesVotesTooEarly(TargetMembership target) {
         return target.switchovers() > engineView.members().switchovers()
                 && state.isOfFirstGroup()

@@ -22,9 +22,8 @@ final class ApplyDelay {
     static final int BYTES_MAX = 32 << 10;
 
     /**
-     * The least bytes that an entry counts toward the limit on entries waiting to be applied.
-     * Reaching that limit ends the delay. This minimum keeps the number of waiting entries far
-     * below the threshold of the apply-lag alert.
+     * Each entry counts as at least this many bytes toward {@code BYTES_MAX}. So even tiny entries
+     * end the delay long before there are enough of them to trigger the apply-lag alert.
      */
     private static final int ENTRY_BYTES_MIN = 256;
 
@@ -47,9 +46,9 @@ final class ApplyDelay {
     }
 
     /**
-     * Counts newly committed entries toward the limit on bytes whose applying may be delayed.
-     * Digest comparisons, cross-group transactions and entries that are not commands end the delay
-     * at once, because other members need their results.
+     * Counts the bytes of newly committed entries. The delay ends once they are enough for a batch.
+     * Some entries end the delay at once, because other members need their results: digest
+     * comparisons, cross-group transactions, and entries that are not commands.
      */
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {

@@ -51,10 +51,10 @@ final class DivergenceResolver implements Timed {
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index when the operator chose to keep this leader's state after a divergence. That
-     * choice is a log entry. While the commit index stays the same, this leader may send snapshots
-     * although the entry is not committed. Waiting for the commit could deadlock: a member may need
-     * the snapshot before it can acknowledge the entry.
+     * Set when the operator resolves a divergence by keeping this leader's state: the commit index
+     * at that moment. The choice must be committed through the log, but a member may need a
+     * snapshot before it can acknowledge that entry. To avoid a deadlock, this leader may send
+     * snapshots without waiting for the commit, as long as the commit index still has this value.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 
@@ -89,9 +89,9 @@ final class DivergenceResolver implements Timed {
      * Whether this node must not send its snapshot to a member, because the replicas have diverged
      * and the operator has not chosen to keep this node's state.
      *
-     * <p>Old cluster versions cannot record that choice, and a diverged group cannot upgrade. In
-     * that case only the leader sends snapshots, and only to non-voters, such as newly added
-     * members.
+     * <p>Old cluster versions cannot record the operator's choice, and a diverged group cannot
+     * upgrade. So under those versions, only a diverged group's leader sends snapshots, and only to
+     * non-voters, such as newly added members.
      */
     boolean withholdsStateFrom(NodeId member) {
         if (!isDiverged() || namedAtCommit.equals(OptionalLong.of(engineView.commitIndex())))

@@ -26,7 +26,7 @@ final class FullDiskPolicy {
     /** The free space that a compaction needs: enough for a few rows and a flush. */
     private static final long COMPACTION_BYTES_MIN = 1 << 20;
 
-    /** The most deletes in flight on a full disk. Each may use 2 MiB once it is applied. */
+    /** The most deletes in flight on a full disk. Each may add 2 MiB to the key history. */
     static final int DELETES_IN_FLIGHT_MAX = 8;
 
     /** The overhead of a history row, in addition to its key and value. */

@@ -89,7 +89,7 @@ final class HealthReports implements Timed {
         return last == null ? ReplicaHealth.FIT : last.health();
     }
 
-    /** Whether a peer reports that replicas diverged, which a lagging member cannot see itself. */
+    /** Whether a peer reports that replicas diverged. This node may lag too far to detect that. */
     boolean isDivergenceReported() {
         return reported.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
     }

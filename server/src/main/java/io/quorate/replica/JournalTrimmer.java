@@ -149,15 +149,15 @@ final class JournalTrimmer {
     private static final class Tail {
 
         /**
-         * The number of marks in the log tail that the journal keeps for lagging members. A mark is
-         * a log index at which the tail may be trimmed. More marks make trimming more precise.
+         * The tail is split into about this many parts of equal size. The journal is trimmed only
+         * at the end of a part (a mark), so more parts make trimming more precise.
          */
         private static final int MARKS_PER_TAIL = 16;
 
         /**
-         * How much log to keep for a member that is receiving a snapshot, as a multiple of the
-         * limit for a merely lagging member. The receiver also needs the entries after the
-         * snapshot. If the snapshot's size is larger than the result, that size is the limit.
+         * A member that is receiving a snapshot also needs the log entries after it. So this many
+         * times as much log is kept for it as for a member that merely lags. If the snapshot has
+         * more bytes than that, as many bytes of log are kept as the snapshot has.
          */
         private static final int TAILS_RETAINED = 8;
 

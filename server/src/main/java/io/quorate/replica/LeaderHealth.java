@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  */
 final class LeaderHealth {
 
-    /** How long a leader tolerates a full disk. Space is often freed at once. */
+    /** How long a leader keeps leading with a full disk, since space is often freed quickly. */
     static final long DISK_FULL_TIMEOUT_NANOS = 1_000_000_000L;
 
     /** How long a leader tolerates a stalled store. Most stalls end within seconds. */

@@ -17,8 +17,8 @@ final class LogTime {
     private boolean isKnown;
 
     /**
-     * Marks the log time (the replicated clock) unknown: this node does not lead, or has yet to
-     * apply earlier leaders' entries.
+     * Marks the log time (the replicated clock) as unknown. Called when this node is not the
+     * leader, or has not yet applied the entries of earlier leaders.
      */
     void reset() {
         isKnown = false;
@@ -26,9 +26,9 @@ final class LogTime {
 
     /**
      * Advances the replicated clock. Called on a leader that has applied an entry of its own term
-     * or round. A Paxos leader can lose and regain the lead within one round, while some of its
-     * proposed timestamps are still unapplied. So such a leader resumes from its own last clock
-     * reading if that is later than the applied value. The clock thus never goes back.
+     * or round. A Paxos leader can lose and regain the lead within one round, before all the
+     * timestamps that it proposed are applied. It then resumes from its own last reading or from
+     * {@code appliedNanos}, whichever is later, so that the clock never goes back.
      *
      * @param appliedNanos the clock's value in the applied state
      */

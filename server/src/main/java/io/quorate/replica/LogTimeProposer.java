@@ -51,7 +51,10 @@ final class LogTimeProposer {
         else time.reset();
     }
 
-    /** Re-encodes a write for the cluster version, so that all members apply it the same way. */
+    /**
+     * From cluster version 2 on, flags a write so that all members apply it by that version's
+     * rules. A write that has the same result in versions 1 and 2 is returned unchanged.
+     */
     ReplicaInput.Write forClusterVersion(ReplicaInput.Write write) {
         if (!CommandCodec.hasNewerRules(write.command())) return write;
         Bytes command = CommandCodec.byRulesOf(state.clusterVersion(), write.command());

@@ -45,7 +45,7 @@ public record NodeQuotas(
                 BudgetShare.of(leasesMax));
     }
 
-    /** Returns quotas for another replica, which draw on the same node-wide limits. */
+    /** Returns the quotas for one more replica. All replicas share the same node-wide limits. */
     public NodeQuotas another() {
         return new NodeQuotas(
                 snapshots.another(),

@@ -37,7 +37,7 @@ final class PendingWrites {
     private final Map<Long, WriteCallback> proposed = new LinkedHashMap<>();
     private final Map<Long, Waiting> byIndex = new LinkedHashMap<>();
 
-    /** The earliest deadline among the writes still pending since this node lost leadership. */
+    /** The earliest deadline of a pending write. Writes get deadlines when leadership ends. */
     private long dueNanos = Long.MAX_VALUE;
 
     int size() {

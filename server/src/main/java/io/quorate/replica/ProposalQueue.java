@@ -37,11 +37,12 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * A batch gets one timestamp entry for every this many time-dependent writes, such as TTL puts.
-     * Each TTL put in a transaction counts as one write. Keys expire only when a timestamp entry is
-     * applied. Such an entry can expire {@code EXPIRED_KEYS_MAX / 2} keys, since a key and its
-     * lease each count toward that limit. That is twice this constant, so keys can expire faster
-     * than they are added, in a batch of any size.
+     * A batch gets one timestamp entry per this many time-dependent writes, such as TTL puts. Each
+     * TTL put in a transaction counts as one write.
+     *
+     * <p>The value lets keys expire twice as fast as they are added, in a batch of any size. Keys
+     * expire only when a timestamp entry is applied. One such entry can expire {@code
+     * EXPIRED_KEYS_MAX / 2} keys, since a key and its lease each count toward that limit.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
@@ -66,8 +67,8 @@ final class ProposalQueue implements Timed {
     private int internal;
 
     /**
-     * The number of lease renewals in flight while the disk is full. They are counted separately,
-     * so that they do not use up the limit on deletes in flight that applies on a full disk.
+     * The number of lease renewals in flight while the disk is full. A full disk limits the number
+     * of deletes in flight. Renewals are counted separately so that they do not use up that limit.
      */
     private int renewals;
 
@@ -241,7 +242,7 @@ final class ProposalQueue implements Timed {
         return logTime.at(nowNanos).isEmpty() ? notReady() : whyNoLease(write.command());
     }
 
-    /** A NotLeader failure that names the leader. If this node leads, it just means retry later. */
+    /** A NotLeader failure. If this node leads, it names no leader, and means "retry later". */
     private Optional<Failure> notReady() {
         return Optional.of(
                 new Failure.NotLeader(engineView.leads() ? Optional.empty() : engineView.leader()));

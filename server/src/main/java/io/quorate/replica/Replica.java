@@ -529,7 +529,7 @@ public final class Replica implements GroupReplica {
         ports.outbox().send(group, deferred.to(), deferred.message());
     }
 
-    /** Applies committed entries. Limits the work per turn, so that heartbeats are not delayed. */
+    /** Applies committed entries, a limited amount at a time so as not to delay heartbeats. */
     private void apply() {
         while (mayApply() && applier.isDue(nowNanos)) {
             long epoch = state.epoch();

@@ -35,7 +35,7 @@ public record ReplicaLimits(
         DigestLimits digests,
         HistoryLimits history) {
 
-    /** The default of {@link #journalTailBytes}: some seconds of full load. */
+    /** The default of {@link #journalTailBytes}: several seconds of writes at full load. */
     public static final long JOURNAL_TAIL_BYTES_DEFAULT = 128L << 20;
 
     /** Builds the limits from the parts that an operator can configure; the others are fixed. */

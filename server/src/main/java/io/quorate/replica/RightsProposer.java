@@ -19,7 +19,7 @@ final class RightsProposer {
     private final KeyValueMachine state;
     private Accounts newest = Accounts.NONE;
 
-    /** The permissions version being proposed, and the term or ballot in which it was proposed. */
+    /** The version of the users and roles that this leader is proposing; 0 if none. */
     private long proposedVersion;
 
     private long proposedRound;

@@ -36,9 +36,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     interface Owner extends SnapshotSender.Owner, SnapshotReceiver.Owner {
 
         /**
-         * Whether a member must not get this node's snapshot. True if the replicas' states have
-         * diverged and one more copy could give this node's state a majority. That is unsafe,
-         * because this node's state may be the corrupt one.
+         * Whether a member must not get this node's snapshot. While the replicas' states have
+         * diverged, this node's state may be the corrupt one, and must not spread to a majority.
+         * The operator lifts this ban by choosing to keep this node's state.
          */
         boolean isWithheldFrom(NodeId member);
 
@@ -66,7 +66,7 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /** Members that wait for a snapshot, as too many transfers are running or replicas diverged. */
+    /** Members whose snapshot is delayed by the limit on transfers, or by diverged replicas. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
     /** The members denied a snapshot because replicas diverged. Used to log each denial once. */
@@ -107,8 +107,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
     }
 
     /**
-     * Aborts the outgoing snapshot transfers that are unsafe after the replicas have diverged. This
-     * node's state may be the corrupt one, and one more copy could make it the majority's state.
+     * Aborts the outgoing snapshot transfers that are unsafe now that the replicas' states differ.
+     * This node's state may be the corrupt one. Copying it to another replica could give the
+     * corrupt state a majority.
      */
     void stopWithheld() {
         sending.stop(owner::isWithheldFrom, DIVERGED);
@@ -141,9 +142,9 @@ final class SnapshotCoordinator implements Timed, JournalTrimmer.SnapshotReceive
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // Delay a snapshot offer from another site, in case this site can supply the snapshot. Call
-        // defers() even during a transfer within this site, because the call keeps the delay's
-        // timer running. Otherwise the delay would start over if that transfer failed.
+        // Put off a snapshot offer from another site, in case a node of this site can send the
+        // snapshot. Call defers() even while a transfer within this site runs, to keep the wait's
+        // timer going. Otherwise the wait would start over if that transfer failed.
         boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
         if (!isReceiving()) {
             if (!defers) return false;

@@ -31,7 +31,10 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
     private volatile int count;
     private volatile long refused;
 
-    /** Creates a tracker that never evicts, for a port without TLS handshakes. */
+    /**
+     * Creates a tracker for a port without TLS handshakes. At the limit it refuses new connections,
+     * and never closes an existing one to make room.
+     */
     public ConnectionTracker(int connectionsMax, Consumer<ChannelPipeline> prepare) {
         this(connectionsMax, prepare, () -> false);
     }

@@ -26,13 +26,14 @@ public final class FairReadScheduler {
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait to be read, an event loop pass may read for the previous pass's duration
-     * divided by this number. So the time for reads grows when the loop is slow. With a fixed time,
-     * a slow loop would read each client so rarely that the client would look dead.
+     * While clients wait to be read, the time limit for reads in an event loop pass is the previous
+     * pass's duration divided by this number. So a slower loop gets more time for reads. With a
+     * fixed limit, a slow loop would read from each client so rarely that the client would look
+     * dead.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
-    /** The most buffers, of up to 64 KiB each, to read from a waiting client in its turn. */
+    /** The most buffers (up to 64 KiB each) to read from a waiting client per loop iteration. */
     private static final int BUFFERS_MAX = 16;
 
     private final EventLoop loop;
@@ -81,8 +82,8 @@ public final class FairReadScheduler {
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
         /**
-         * Allocates read buffers. A read fills one buffer, or several if the connection had to wait
-         * to be read.
+         * Allocates read buffers. The connection normally reads one buffer at a time. After it was
+         * paused to let other connections read, it may read several at once.
          */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 

@@ -29,7 +29,7 @@ public sealed interface Response {
         }
     }
 
-    /** The value of a counter. The response to an add includes the add. */
+    /** The value of a counter. In the response to an add, this is the value after the add. */
     record Sum(long sum) implements Response {}
 
     /** All pairs of a range, keys ascending. */

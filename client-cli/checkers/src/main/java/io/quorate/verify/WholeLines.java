@@ -18,7 +18,7 @@ public final class WholeLines extends InputStream {
     private ByteArrayInputStream line = new ByteArrayInputStream(new byte[0]);
     private int lines;
 
-    /** The whole lines of a text in UTF-8. */
+    /** Wraps a UTF-8 stream, and omits its last line if that does not end in a newline. */
     public WholeLines(InputStream source) {
         this.source = new BufferedInputStream(source);
     }

@@ -33,7 +33,8 @@ public final class Auth {
      * credential run as {@code anonymous}, who gets the role {@code unrestricted}. Call this over a
      * member's loopback interface, or with the certificate of {@code root}.
      *
-     * @param rootPassword if it is empty, root keeps its password, or has only its certificate
+     * @param rootPassword the new password of root; empty to leave the password unchanged. Without
+     *     any password, root signs in with its certificate
      */
     public AccountsResult enable(String rootPassword) {
         var request = EnableAuthRequest.newBuilder().setRootPassword(rootPassword).build();

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A watch whose updates wait for the user's code. It counts their bytes, and pauses the stream
- * while too many wait. Thread-safe.
+ * A watch whose updates are queued until the user's code takes them. The watch pauses its stream
+ * while too many bytes are queued. Thread-safe.
  */
 final class BufferedWatch implements WatchCall.Sink {
 

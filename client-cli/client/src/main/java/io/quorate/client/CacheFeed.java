@@ -20,7 +20,7 @@ final class CacheFeed {
     /** How many times per staleness bound the cache asks the cluster whether it is up to date. */
     private static final int RENEWALS_PER_BOUND = 3;
 
-    /** The longest pause before the cache retries a failed check that it is still up to date. */
+    /** The longest pause before the cache retries a failed freshness check. */
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** The first backoff after a failed cache load. It doubles, as loading all keys is costly. */
@@ -32,10 +32,10 @@ final class CacheFeed {
     private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The reason that is logged when the cache reloads because its watch broke. The cache never
-     * resumes a watch. The cluster may have restarted meanwhile and reused the revisions of lost
-     * writes, and the client could not detect that. Revisions are reused when one backup is
-     * restored twice, or when release 0.3.0 recovers from a lost majority.
+     * The reason that is logged when the cache reloads because its watch broke. Resuming the watch
+     * would be unsafe: the cluster may have lost writes meanwhile and reused their revisions, and
+     * the client could not detect that. This happens when one backup is restored twice, or when a
+     * cluster on release 0.3.0 recovers from a lost majority.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
 
@@ -203,7 +203,7 @@ final class CacheFeed {
             restart("its keys take more than " + bytesMax + " bytes");
         }
 
-        /** Starts the watch once the load is complete. Until then, the range read may restart. */
+        /** Starts the watch only after all keys are loaded, because the range read may restart. */
         @Override
         public void ended() {
             if (!isCurrent()) return;

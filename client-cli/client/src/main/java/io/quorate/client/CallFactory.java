@@ -246,8 +246,8 @@ record CallFactory(
     }
 
     /**
-     * Prepares a unary request that names its keyspace. The client may guess which group to send it
-     * to, because a wrong group refuses it.
+     * Prepares a unary request that names its keyspace. The client may safely guess which group
+     * holds the keyspace, because any other group refuses the request.
      */
     <Q extends MessageLite, R, T extends CallResult> PreparedCall<T> request(
             CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
@@ -325,8 +325,8 @@ record CallFactory(
 
     /**
      * Creates a call to the keyspace's group. Normally the event loop first looks up the group
-     * ({@link #lookedUp}). The lookup is skipped if the options name the metadata group. But an
-     * exactly-once client skips it only after registering with that group.
+     * ({@link #lookedUp}). The call is sent without a lookup if the options name the metadata
+     * group, unless this is an exactly-once client that has not yet registered with that group.
      */
     LoopTask routed(
             RoutingMode mode,

@@ -20,7 +20,9 @@ public final class CoalescingWatch implements AutoCloseable {
     /** The current source of updates: a watch, or a read of the whole state. */
     private sealed interface Source extends AutoCloseable {
 
-        /** Waits for the next update; empty if another source has taken over. */
+        /**
+         * Waits for the next update; empty if the reader has switched to another source instead.
+         */
         Optional<CoalescedUpdate> next(CoalescingWatch reader);
 
         @Override
@@ -109,7 +111,7 @@ public final class CoalescingWatch implements AutoCloseable {
         return RangeQuery.between(range.start(), range.end());
     }
 
-    /** The smallest key after {@code key}, within the size limit for keys and range bounds. */
+    /** The smallest key after {@code key} that is no longer than the maximum key size. */
     static Bytes behind(Bytes key) {
         if (key.size() == Limits.KEY_BYTES_MAX) return key.prefixEnd();
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));

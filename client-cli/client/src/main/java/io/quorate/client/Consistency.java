@@ -80,8 +80,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * The level {@link #session}: a read sees at least what a session has seen. When a response
-     * header reports this level, the token is updated to cover that response too.
+     * The level {@link #session}: a read sees at least what a session has seen. In a response
+     * header, {@code token} is the session's updated token, which includes that response.
      *
      * @param guarantees the guarantees that the read asked for
      */

@@ -48,8 +48,8 @@ public final class Elections {
     }
 
     /**
-     * Converts a pending lock acquisition into a future of the leadership. If the lock is acquired
-     * after that future was cancelled, the new leader resigns at once.
+     * Turns a pending lock acquisition into a future that completes when the election is won. If
+     * the lock is acquired after that future was cancelled, the new leader resigns at once.
      */
     CompletableFuture<Leadership> led(CompletableFuture<Optional<HeldLock>> taking) {
         CompletableFuture<Leadership> won =

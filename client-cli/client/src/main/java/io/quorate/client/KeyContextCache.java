@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 /** Caches the latest causal context of each key that a session has used recently. Thread-safe. */
 final class KeyContextCache {
 
-    /** The most keys with a cached causal context. After eviction, a put creates a sibling. */
+    /**
+     * The most keys with a cached causal context. A put of an evicted key has no context, so it
+     * creates a sibling instead of replacing the old value.
+     */
     private static final int KEYS_MAX = 1_024;
 
     private record Place(String keyspace, Bytes key) {}

@@ -104,8 +104,8 @@ public final class Keyspaces {
                         .addAllReplicas(replicas)
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
-        // An older server ignores the option for a keyspace of counters or sets, and creates a
-        // plain quorum keyspace. In that case, delete the keyspace and fail.
+        // An older server ignores a request for counters or sets, and creates a plain quorum
+        // keyspace. In that case, delete the keyspace and fail.
         Optional<Ring> ring = made.keyspace().ring();
         if (ring.isPresent() && ring.get().conflict() != settings.conflict()) {
             delete(name);
@@ -258,7 +258,7 @@ public final class Keyspaces {
 
     /**
      * Makes a quorum keyspace stop waiting for removed replicas that do not answer. Writes that
-     * only those replicas have are lost permanently, which may be all the data.
+     * only those replicas have are lost permanently. This can lose all of the keyspace's data.
      */
     public RecoveryResult recoverWithDataLoss(String name) {
         var request = RecoverKeyspaceRequest.newBuilder().setName(name).setAcceptDataLoss(true);

@@ -131,9 +131,9 @@ public sealed interface Kv permits KvClient, Session {
     CompletableFuture<Siblings> siblingsAsync(Bytes key);
 
     /**
-     * Reads all values of a key in a quorum keyspace, and stores their merge in their place. If
-     * other writers fill the key with siblings meanwhile, it reads and merges again, until the
-     * timeout is over.
+     * Reads all values of a key in a quorum keyspace, and replaces them with their merge. If that
+     * write is refused because other writers have added too many siblings, this method reads and
+     * merges again, until the timeout.
      *
      * @param merge gets no value, one, or several. It may be called more than once
      * @throws KvException if the operation failed or its outcome is unknown

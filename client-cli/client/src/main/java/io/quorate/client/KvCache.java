@@ -24,7 +24,7 @@ public final class KvCache implements AutoCloseable {
     /** The smallest staleness bound that a cache accepts. */
     public static final Duration STALENESS_MIN = Duration.ofMillis(500);
 
-    /** The greatest bound on staleness. */
+    /** The largest staleness bound that a cache accepts. */
     public static final Duration STALENESS_MAX = Duration.ofDays(1);
 
     private static final Set<Reason> REVISION_IS_GONE =
@@ -153,9 +153,9 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // After a restore, for example, the response's cluster or epoch differs from the session
-        // token's. If the caller supplied the session, repeat the read in that session, so that the
-        // server rejects the token. If the session is the cache's own, reset it.
+        // The response may come from another cluster or epoch than the session's token, as after a
+        // restore. Then a session that the caller supplied repeats the read, so that the server
+        // rejects its token. The cache's own session is reset instead.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -186,7 +186,7 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /** Whether a read found nothing because the keyspace was re-created after the revision read. */
+    /** Whether a read is empty because its revision predates the keyspace's latest creation. */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())

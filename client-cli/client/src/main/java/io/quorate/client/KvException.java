@@ -9,7 +9,10 @@ import io.quorate.client.internal.call.Failures;
 
 import java.util.Optional;
 
-/** A call failed. Its class and {@link #outcome()} give the outcome: not done, done or unknown. */
+/**
+ * A call failed. The subclass and {@link #outcome()} both tell whether the operation took effect
+ * anyway: not done, done or unknown.
+ */
 public abstract sealed class KvException extends RuntimeException
         permits NotDoneException, DoneException, OutcomeUnknownException {
 

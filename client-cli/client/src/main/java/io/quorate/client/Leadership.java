@@ -47,7 +47,7 @@ public final class Leadership implements AutoCloseable {
         return proclaimed(value).await();
     }
 
-    /** Publishes another value. */
+    /** Publishes a new value as the election's leader, without a new election. */
     public CompletableFuture<PutResult> proclaimAsync(Bytes value) {
         return proclaimed(value).userFuture();
     }

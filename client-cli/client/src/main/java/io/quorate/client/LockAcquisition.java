@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class LockAcquisition {
 
-    /** The longest wait of one lock request, so that a silent member causes no long delay. */
+    /** The longest wait of one lock request. Short, so an unresponsive member is noticed soon. */
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The pause before a lock request is retried after a transient failure of the cluster. */
@@ -44,7 +44,7 @@ final class LockAcquisition {
         }
     }
 
-    /** A place in the lock's queue. The first place holds the lock. */
+    /** This client's entry in the lock's queue. The first entry in the queue holds the lock. */
     private record Place(Header header, Fence fence, boolean isFirst) implements CallResult {
 
         static Place of(LockResponse response) {
@@ -96,7 +96,7 @@ final class LockAcquisition {
         return CallFutures.uninterruptibly(acquisition::ended, acquisition::giveUp);
     }
 
-    /** Waits for the lock. If it was not acquired, tries to leave the queue before returning. */
+    /** Waits for the lock. On failure, tries to leave the lock's queue before returning. */
     private Optional<HeldLock> ended() throws InterruptedException {
         // Ignore a failure to release the lease: it will expire anyway.
         if (CallFutures.get(result.exceptionally(failure -> Optional.empty())).isEmpty())

@@ -59,8 +59,8 @@ public final class MemberSnapshots {
     }
 
     /**
-     * Like {@link #takePart}, and also returns checksums. They reveal whether a backup caught a
-     * cross-group transaction in some of the transaction's groups but not in others.
+     * Like {@link #takePart}, and also returns checksums of cross-group transactions. Comparing the
+     * groups' checksums reveals whether a backup contains only part of such a transaction.
      */
     public CompletableFuture<GroupSnapshot> takeWithChecksums() {
         return takePart(this::withChecksums);

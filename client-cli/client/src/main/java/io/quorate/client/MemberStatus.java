@@ -202,7 +202,7 @@ public record MemberStatus(
         CATCHING_UP,
         /** Joint consensus: decisions need a majority of both the old and the new voters. */
         JOINT,
-        /** The member named a phase that this client does not know, or none. */
+        /** The member reported no phase, or a phase that this client does not know. */
         OTHER
     }
 
@@ -292,7 +292,7 @@ public record MemberStatus(
                     "");
         }
 
-        /** A member whose liveness is unknown. */
+        /** Creates a peer whose liveness is unknown. */
         public Peer(
                 String id,
                 String peerAddress,

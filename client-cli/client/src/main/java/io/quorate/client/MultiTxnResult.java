@@ -52,7 +52,7 @@ public final class MultiTxnResult implements CallResult {
         return failed.isEmpty();
     }
 
-    /** A compare that did not hold. Later ones were not checked. */
+    /** The compare that failed; empty if all held. The compares after it were not checked. */
     public Optional<FailedCompare> failed() {
         return failed;
     }

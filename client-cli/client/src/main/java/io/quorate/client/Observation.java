@@ -18,7 +18,7 @@ public final class Observation implements AutoCloseable {
     private final ElectionListener listener;
     private final ListenerDispatcher dispatcher;
 
-    /** The latest leader that the listener has not received yet. A newer result overwrites it. */
+    /** The newest leader result, until the listener gets it. A newer one replaces it. */
     private final AtomicReference<Optional<LeaderResult>> undelivered =
             new AtomicReference<>(Optional.empty());
 
@@ -86,9 +86,8 @@ public final class Observation implements AutoCloseable {
     }
 
     /**
-     * Reads the election's leader again if the leader's key has changed. While such a read is in
-     * flight, it is not known which key is the leader's, so a change of any key causes another
-     * read.
+     * Reads the election's leader again if the leader's key has changed. During a read, the leader
+     * is not known, so a change of any key causes one more read afterwards.
      */
     private void changed(WatchUpdate update) {
         if (isReading) isStale |= !update.isMark();

@@ -16,34 +16,37 @@ import java.util.function.Function;
 /**
  * A stream of operations that take effect in the order of the calls, without waiting for each
  * other's responses. A get sees every earlier put and no later one, at every consistency level.
- * Operations that wait while the stream is busy travel as a batch. Simultaneous calls of several
- * threads may take any order.
+ * Operations that wait while the stream is busy are sent as a batch. Simultaneous calls from
+ * several threads may take effect in any order.
  *
  * <p>If the cluster cannot run an operation now, the client retries it and all later ones until its
- * timeout. An operation that the cluster refuses for good fails alone. If the stream breaks, the
- * outcome of writes that may have been sent is unknown, and they may take effect after later ones.
- * With {@link KvClient#exactlyOnce()} the client resends them in order under their numbers, and no
- * outcome is unknown before the timeout. A get that is sent again after a broken stream may see a
- * later put that had already taken effect.
+ * timeout. If the cluster refuses an operation permanently, only that operation fails.
  *
- * <p>Holds a limited number of operations and bytes. When it is full, a further call blocks until a
- * response frees capacity. On the client's event loop, which must not block, the call fails at once
- * and changes nothing. Thread-safe.
+ * <p>If the stream breaks, writes that may have been sent have an unknown outcome, and may take
+ * effect after later writes. With {@link KvClient#exactlyOnce()}, the client instead resends those
+ * writes in order, with their original sequence numbers, so no outcome is unknown before the
+ * timeout. A get that is resent after a broken stream may see a later put that had already taken
+ * effect.
+ *
+ * <p>A pipeline holds a limited number of operations and bytes. When it is full, a further call
+ * blocks until a response frees capacity. On the client's event loop, which must not block, that
+ * call instead fails at once and changes nothing. Thread-safe.
  */
 public final class Pipeline implements AutoCloseable {
 
     /** How many operations may be unanswered. */
     public static final int UNANSWERED_MAX = 8_192;
 
-    /** How many bytes of keys and values may be unanswered. */
+    /** The limit on the key and value bytes of all operations that await a response. */
     public static final int UNANSWERED_BYTES_MAX = 16 << 20;
 
     /** The fixed overhead that each operation counts toward the limit on unanswered bytes. */
     private static final int OPERATION_BYTES = 64;
 
     /**
-     * The most key and value bytes that one operation counts toward the pipeline's limit on
-     * unanswered bytes. With this cap, even an oversized operation fits within that limit.
+     * An operation's keys and values count as at most this many bytes toward the pipeline's limit
+     * on unanswered bytes. Without this cap, an oversized operation could never fit within that
+     * limit.
      */
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
@@ -94,7 +97,7 @@ public final class Pipeline implements AutoCloseable {
         return (long) key.size() + value.size();
     }
 
-    /** Reads one key at the client's consistency level, from the member that gets the writes. */
+    /** Reads a key at the client's consistency level, from the member this pipeline writes to. */
     public CompletableFuture<GetResult> get(Bytes key) {
         return submit(key.size(), end -> calls.get(key, end));
     }
@@ -207,7 +210,7 @@ public final class Pipeline implements AutoCloseable {
         }
     }
 
-    /** Frees capacity for the next operation when this one completes. */
+    /** Wraps an operation's callback, to free its capacity in the pipeline when it completes. */
     private record Ending<T>(Completion<T> then, Runnable ended) implements Completion<T> {
 
         @Override

@@ -7,9 +7,11 @@ import java.util.List;
  *
  * @param replicas the replicas that answered the read, or have the write on disk
  * @param hints the members that store the write as a hinted handoff for a replica
- * @param context the causal context for the key's next write; none for a range
- * @param writes human-readable write ids: for a write its own, for a get that of each value
- * @param values how many values the key has: in a get, or at the replica that took a write
+ * @param context the causal context for the key's next write; none for a range read
+ * @param writes human-readable write ids. A write reports its own id, and a get reports the id of
+ *     each value
+ * @param values how many values the key has, as seen by the get or by the replica that took the
+ *     write
  */
 public record QuorumReceipt(
         List<String> replicas,

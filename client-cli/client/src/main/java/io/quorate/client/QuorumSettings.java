@@ -27,7 +27,7 @@ public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, C
         LAST_WRITER_WINS,
         /** Each key is a counter, and all increments add up. See {@link Kv#increment}. */
         COUNTER,
-        /** Each key is a set. An addition wins over a removal. See {@link Kv#addElement}. */
+        /** Each key is a set. An add wins over a concurrent remove. See {@link Kv#addElement}. */
         SET
     }
 

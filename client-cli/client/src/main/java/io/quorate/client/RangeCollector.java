@@ -38,7 +38,7 @@ final class RangeCollector<T> implements RangeCall.Sink {
                 completion);
     }
 
-    /** Creates the call that feeds this collector; it is cancelled if the range is too large. */
+    /** Creates the call that feeds this collector. Too large a range cancels the call. */
     LoopTask read(CallFactory calls, RangeRequest request) {
         call = Optional.of(calls.pages(request, this));
         return call.get();

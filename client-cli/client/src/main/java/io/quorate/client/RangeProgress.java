@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * Tracks how much of a range read the caller has received, so that a new stream can resume at the
- * same revision. A read in key order resumes at the last delivered key. A read in any other order
- * is small, so the new stream sends it again from the start. Owned by the event loop.
+ * same revision. A read in ascending key order resumes at the last delivered key. Any other read
+ * starts over and skips the delivered keys, as its result is small. Owned by the event loop.
  */
 final class RangeProgress {
 

@@ -18,7 +18,7 @@ public enum Right {
     BACKUP,
     /** Everything, including changes to users and roles. */
     ROOT,
-    /** A right of a newer cluster, which this client does not know. */
+    /** A right that a newer server has reported, and that this client does not know. */
     OTHER;
 
     /** Whether the right is granted on keys, as opposed to the whole cluster. */

@@ -35,7 +35,7 @@ public record Ring(
     /** The settings and replicas that a ring will have when its alteration is complete. */
     public record Target(int copies, int r, int w, List<String> replicas) {}
 
-    /** A ring that is not being altered. */
+    /** Creates a ring with no pending alteration: its target settings are empty. */
     public Ring(
             int copies,
             int r,

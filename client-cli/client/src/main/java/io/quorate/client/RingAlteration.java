@@ -5,7 +5,8 @@ import java.util.OptionalInt;
 
 /**
  * A change of a quorum keyspace's replica count, R, W or replicas. An empty field leaves its
- * setting unchanged. But an R or W that is a majority stays a majority when the count changes.
+ * setting unchanged, with one exception. If the count changes and R or W was a majority of the old
+ * count, it becomes a majority of the new count.
  *
  * @param replicas the voting members that should hold the copies; if empty, the cluster chooses
  */

@@ -52,8 +52,8 @@ final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
     }
 
     /**
-     * Whether the call has enough time left to join a batch. It needs at least three quarters of
-     * its timeout, because the batch's response may take half the timeout.
+     * Whether the call has enough time left to join a batch. A batch's response may take half of
+     * the call's timeout. To leave a margin, more than three quarters of the timeout must remain.
      */
     private boolean hasTimeForOthers() {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;

@@ -7,8 +7,8 @@ import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.v1.DeleteRequest;
 
 /**
- * A delete in a quorum keyspace. If the caller gave no causal context, it fetches the key's context
- * first, and then deletes with it. A delete without a context could be delayed, and then remove
+ * A delete in a quorum keyspace. If the caller gave no causal context, the client first fetches the
+ * key's context and sends it with the delete. Without a context, a delayed delete could remove
  * values that were written after its caller gave up. Runs on the client's event loop.
  */
 final class RingDelete extends CallerTask implements Completion<DeleteResult> {
@@ -64,8 +64,8 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
 
     /**
      * Corrects the count of deleted keys. A delete may wrongly report 0 if it ran on a replica that
-     * did not have the value yet. So if the client has just read the key to get its causal context,
-     * and has found the key, the count from that read is used instead.
+     * did not have the value yet. The client may have read the key just before, to get its causal
+     * context. If that read found the key, the read's count replaces the delete's.
      */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);

@@ -204,9 +204,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges a response's minimum revisions for later reads into the session's own. A response from
-     * an earlier epoch is ignored. A response from another cluster or a later epoch replaces the
-     * session's minimum revisions, as in {@link Floors#afterRead}.
+     * Updates the minimum revisions that the session's reads must see, using those in a response. A
+     * response from an earlier epoch is ignored. One from another cluster or a later epoch replaces
+     * them, as in {@link Floors#afterRead}. Any other response is merged into them.
      */
     private static Floors following(Floors mine, Floors answered) {
         if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;
@@ -265,7 +265,7 @@ public final class Session implements Kv {
                 then.succeeded(result);
             }
 
-            // Records a write that took effect despite the error, because later reads must show it.
+            // A write may take effect despite an error. If so, record it: later reads must show it.
             @Override
             public void failed(KvException why) {
                 if (why.ofRing().isPresent()) inRing(why.ofRing().get());
@@ -431,8 +431,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * Records a transaction as both a read and a write. Its revision is the one that it created, or
-     * the current one if it changed nothing.
+     * Records a transaction as both a read and a write, at the revision of its result. That is the
+     * revision that the transaction created, or the current revision if it changed nothing.
      */
     private void compared(TxnResult result) {
         read(result);

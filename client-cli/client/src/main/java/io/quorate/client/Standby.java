@@ -28,7 +28,9 @@ public final class Standby {
         DOWN,
         /** The member is waiting for the promotion of its site. */
         FROZEN,
-        /** The member serves only eventual reads, because a failover promoted a site without it. */
+        /**
+         * The member was left out of a failover to a standby site. It serves only eventual reads.
+         */
         FENCED
     }
 
@@ -110,15 +112,15 @@ public final class Standby {
     }
 
     /**
-     * How to promote a standby site: as a dry run or for real. The mode also says whether to go
-     * ahead if only part of a cross-group transaction would survive.
+     * Whether the promotion of a standby site is a dry run or real, and whether it may go ahead if
+     * a cross-group transaction would survive in only some of its groups.
      */
     public enum Mode {
         /** Only reports what the promotion would lose. */
         DRY_RUN,
         /** Refuses the promotion if a cross-group transaction would survive in only some groups. */
         WHOLE,
-        /** Promotes even if only part of a transaction across groups survives. */
+        /** Promotes even if a cross-group transaction would survive in only some groups. */
         ALLOW_TORN
     }
 
@@ -172,8 +174,8 @@ public final class Standby {
     }
 
     /**
-     * Like {@link #promote}, and also returns each keyspace's last surviving revision, after which
-     * its writes are lost.
+     * Like {@link #promote}, but also returns each keyspace's last surviving revision. Writes with
+     * a later revision are lost.
      */
     public PromotionReport promoteWithReport(String site, Member coordinator, Mode mode) {
         var request =

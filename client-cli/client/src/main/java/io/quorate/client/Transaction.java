@@ -50,7 +50,7 @@ public final class Transaction {
         this.keyspace = MultiTxn.nameOf(keyspace);
     }
 
-    /** The same transaction in another keyspace, of any consensus group. */
+    /** A view of this transaction for another keyspace, which may be in any consensus group. */
     public Transaction keyspace(String name) {
         return new Transaction(stores, all, name);
     }
@@ -99,8 +99,8 @@ public final class Transaction {
     }
 
     /**
-     * Called after the transaction's function has thrown. Returns whether the function's reads were
-     * consistent. Inconsistent reads may have caused the exception, so the function is then rerun.
+     * Whether the transaction's function, which has just thrown, read a consistent state. If it did
+     * not, that may have caused the exception, and the function is run again.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());

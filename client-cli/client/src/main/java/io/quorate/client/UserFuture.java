@@ -122,8 +122,8 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * The future on which {@code get} and {@code join} block. It completes normally as soon as
-     * either this future or the wrapped {@code source} is done, even if that one failed.
+     * The future on which {@code get} and {@code join} block. It completes as soon as this future
+     * or the wrapped {@code source} is done. It completes normally even if they fail.
      */
     private synchronized CompletableFuture<Object> either() {
         if (core.loop.isOnLoop()) {
@@ -200,7 +200,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.isCancelled() : source.isCancelled();
     }
 
-    /** Does nothing if the wrapped future is done, as a waiter may already have that result. */
+    /** Does nothing once the wrapped future is done: a thread may already have read its result. */
     @Override
     public boolean complete(T value) {
         return !source.isDone() && super.complete(value);

@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The changes of some keys, one revision after the other. If a connection or a member fails, the
- * watch continues at another member and misses, repeats or reorders nothing. It buffers a few MiB
- * of updates until the caller takes them. When the buffer is full, the member pauses this watch,
- * and no other. For one thread; {@link #close} may be called from any.
+ * A stream of the changes to some keys, in revision order. If a connection or a member fails, the
+ * watch continues at another member. No change is missed, repeated or reordered. The watch buffers
+ * a few MiB of updates until the caller takes them. When the buffer is full, the member pauses only
+ * this watch. Use it from one thread; any thread may call {@link #close}.
  */
 public final class Watch implements AutoCloseable {
 

@@ -42,7 +42,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
 
         void updated(WatchUpdate update);
 
-        /** Called when the stream breaks, except on auth token expiry. The watch may resume. */
+        /** Called when the stream breaks, unless its auth token expired. The watch may resume. */
         default void interrupted() {}
 
         /** Whether there is capacity for one more response. */
@@ -155,7 +155,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         for (WatchEffect<KeyChange> effect : effects) carryOut(now, effect);
     }
 
-    /** Arms the timer, except while the stream is paused, when silence is not a failure. */
+    /** Arms the timeout, or disarms it if the stream is paused and so is expected to be silent. */
     private void arm(long now) {
         boolean isPaused = stream.filter(Stream::isPaused).isPresent();
         if (isPaused) core.loop.wheel.disarm(timer);

@@ -116,9 +116,9 @@ final class Backup {
     }
 
     /**
-     * Returns a group's snapshot just before it is written to the backup; empty if the group was
-     * deleted. If the member has dropped the snapshot, this method takes a new one. The new
-     * snapshot must contain the same cross-group transactions as the dropped one.
+     * Returns a group's snapshot, ready to be written to the backup; empty if the group was
+     * deleted. If the member no longer holds the snapshot, takes a new one. Throws if the new
+     * snapshot does not contain the same cross-group transactions as the old one.
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -153,7 +153,8 @@ final class Backup {
 
     /**
      * Takes a snapshot of each consensus group. If any snapshot has cross-group transactions,
-     * pauses new transactions and retakes all snapshots, so that none is only partly backed up.
+     * pauses new transactions and retakes all snapshots, so that no transaction is only partly
+     * backed up.
      */
     private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
         takeFirst(1, snapshots);
@@ -167,9 +168,9 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // If the snapshots disagree in the same way twice although no transaction was open,
-            // retrying cannot help. The cluster's own data is then inconsistent: recovery from a
-            // lost majority has left some transactions applied in only some of their groups.
+            // Stop retrying if the snapshots disagree exactly as before, with no transaction open.
+            // The cluster's own data must then be inconsistent: a recovery from a lost majority has
+            // left some transactions applied in only some of their groups.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;

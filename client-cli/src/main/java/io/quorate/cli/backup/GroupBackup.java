@@ -98,8 +98,8 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
     }
 
     /**
-     * The error for a group in which no member has applied any log entry. The backup must fail,
-     * because a snapshot would be empty even if the log holds writes to the keyspace.
+     * The error for a group in which no member has applied any log entry yet. The backup must fail:
+     * a snapshot holds only applied entries, so it would miss any writes that are in the log.
      */
     private IOException onlyInTheLog() {
         return new IOException(

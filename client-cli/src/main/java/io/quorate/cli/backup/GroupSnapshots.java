@@ -87,9 +87,9 @@ final class GroupSnapshots implements AutoCloseable {
     }
 
     /**
-     * The pairs of groups whose snapshots disagree on their shared cross-group transactions.
-     * Deleted groups are ignored. A group that was created after the metadata group's snapshot was
-     * taken is not in the backup, and counts as having no transactions.
+     * The pairs of groups whose snapshots disagree about the transactions that span both groups.
+     * Deleted groups are ignored. A group that is newer than the metadata group's snapshot is not
+     * in the backup, so it counts as having no transactions.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

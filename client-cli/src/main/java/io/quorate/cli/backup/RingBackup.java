@@ -90,8 +90,8 @@ final class RingBackup {
 
     /**
      * Reads all keys in a new session, and returns the session token. A read with that token sees
-     * every write that the keyspace's write quorum W has acknowledged so far. If all replicas
-     * answered, such a read also sees writes made with a smaller W.
+     * every write acknowledged so far with the keyspace's default write quorum W. If all replicas
+     * answered here, it also sees the writes that were made with a smaller quorum.
      */
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());

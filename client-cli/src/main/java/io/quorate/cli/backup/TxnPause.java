@@ -26,7 +26,7 @@ final class TxnPause implements AutoCloseable {
 
     /**
      * The timeout of a request to pause a group's cross-group transactions. A group that does not
-     * answer in this time has no leader, so it cannot start a transaction anyway.
+     * answer in this time is assumed to have no leader, and so to be unable to start transactions.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 

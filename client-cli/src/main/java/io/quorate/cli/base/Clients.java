@@ -73,8 +73,8 @@ public interface Clients {
     final class Pooled implements Clients, AutoCloseable {
 
         /**
-         * The most pooled clients. Opening one more closes them all. That is rare, because most
-         * commands in a shell have the same settings and share a client.
+         * The maximum number of pooled clients. Opening one more first closes all of them. That is
+         * rare, because most commands in a shell have the same settings and share a client.
          */
         private static final int OPEN_MAX = 8;
 

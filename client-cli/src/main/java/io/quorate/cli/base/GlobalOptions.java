@@ -192,8 +192,9 @@ public final class GlobalOptions {
     }
 
     /**
-     * Applies the kvctl context (a named cluster's saved settings) if the command uses a cluster.
-     * Precedence, highest first: options, a named context, environment variables, default context.
+     * Applies a kvctl context, the saved settings for one cluster, if the command uses a cluster.
+     * Command-line options override any context. Environment variables override the default
+     * context, but not a context that the user has selected by name.
      */
     public void enterContext(ParseResult parsed, Streams streams) {
         List<CommandLine> commands = parsed.asCommandLineList();
@@ -207,9 +208,9 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        // If the command line gives a user's certificate and no other login, ignore passwords and
-        // API keys from the environment or kvctl's contexts file. The server would use them instead
-        // of the certificate.
+        // If a user certificate is the only login on the command line, ignore passwords and API
+        // keys from the environment or kvctl's contexts file. If they were sent, the server would
+        // prefer them to the certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 public final class LeaseIdConverter implements ITypeConverter<Long> {
 
     /**
-     * An id in etcdctl's format: 16 hex digits with a letter or a leading zero, which kvctl's
-     * decimal ids never have.
+     * Matches an id in etcdctl's format of 16 hex digits. The id must contain a letter or begin
+     * with a zero. Otherwise it could be one of kvctl's decimal ids.
      */
     private static final Pattern OF_ETCDCTL = Pattern.compile("(?=0|.*[a-f])[0-9a-f]{16}");
 

@@ -42,10 +42,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Completes a login from kvctl's contexts file. If the login has a user but no password file,
-     * it takes the password file that the environment variables name, unless they name another
-     * user. Any other secret in those variables is ignored, as it is assumed to be for another
-     * cluster.
+     * Completes this login, which comes from kvctl's contexts file, with the login from the
+     * environment variables. If this login has a user but no password file, it takes the
+     * environment's password file, unless the environment names a different user. Any other secret
+     * in the environment is assumed to be for another cluster, and is ignored.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

@@ -80,16 +80,16 @@ public final class RingWrites {
         return count.get();
     }
 
-    /** Whether any write may have taken effect. This can be true even if no key is complete. */
+    /** Whether any write may have taken effect, even if no key was written completely. */
     public boolean mayHaveWritten() {
         return mayHaveWritten;
     }
 
     /**
-     * Sets keys to exactly these values. Only keyspaces of siblings and sets allow several values,
-     * and a counter's value must be a number.
+     * Sets each key to exactly the given values. A key may have several values only in a keyspace
+     * of siblings or of sets. A counter's value must be a number.
      *
-     * @throws KvException on failure; any of the keys may be stored all the same
+     * @throws KvException on failure; some or all of the keys may still have been stored
      */
     public void replace(Map<Bytes, List<Value>> keys) {
         forEach(keys.keySet(), key -> replace(key, keys.get(key)));
@@ -137,8 +137,8 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. After OVERLOADED, retries the call if a concurrent call has succeeded
-     * meanwhile. Both share the user's rate limit, so the other call may just have used it up.
+     * Makes a call. If it fails with OVERLOADED while a concurrent call succeeds, retries it. The
+     * calls share the user's rate limit, so the successful call may have used up the allowance.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

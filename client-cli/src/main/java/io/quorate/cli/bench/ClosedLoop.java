@@ -41,7 +41,7 @@ public final class ClosedLoop {
     private long limit = Long.MAX_VALUE;
     private volatile long completed;
 
-    /** Keeps {@code clients} requests outstanding, on {@code keys} keys chosen evenly at random. */
+    /** Keeps {@code clients} requests in flight. Each picks uniformly among {@code keys} keys. */
     public ClosedLoop(Target target, int clients, long keys) {
         this.target = target;
         this.clients = clients;

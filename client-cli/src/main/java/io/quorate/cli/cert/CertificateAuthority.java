@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Signs node and user certificates. Bouncy Castle encodes; the JDK makes keys and signatures. */
+/** Signs node and user certificates. All cryptography is the JDK's; Bouncy Castle only encodes. */
 record CertificateAuthority(Credential own) {
 
     private static final Duration VALIDITY = Duration.ofDays(3653);

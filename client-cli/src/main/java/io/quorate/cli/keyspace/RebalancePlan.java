@@ -41,8 +41,8 @@ final class RebalancePlan {
             replicas.forEach(member -> plan.copies.merge(member, 1, Integer::sum));
         }
         while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
-            // The loop ends, because each move either spreads the replicas better over the zones,
-            // or balances the members better without making that spread worse.
+            // This terminates: each move improves the spread over the zones, or else keeps that
+            // spread and evens out the number of replicas per member.
         }
         List<Move> moves = new ArrayList<>();
         placed.forEach((ring, to) -> moves.add(new Move(ring, replicas(ring), List.copyOf(to))));

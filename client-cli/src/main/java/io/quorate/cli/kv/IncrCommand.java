@@ -100,7 +100,7 @@ public final class IncrCommand extends WriteCommand {
         return ExitCode.UNREACHABLE;
     }
 
-    /** Reads the key. Empty in a quorum keyspace, where the replicas do the addition. */
+    /** Reads the key. Returns empty in a quorum keyspace, where the replicas compute the sum. */
     private Optional<GetResult> readUnlessInRing(Kv store) {
         try {
             return Optional.of(store.get(bytes(key)))
@@ -120,8 +120,9 @@ public final class IncrCommand extends WriteCommand {
 
     /**
      * The transaction that stores the sum if the key is unchanged. It keeps the key's remaining
-     * TTL. Returns empty if the key has less than the minimum TTL of one second left. A put would
-     * have to round the TTL up, so a busy counter would never expire.
+     * TTL. Returns empty if less than one second of the TTL remains. A put would have to round that
+     * up to the minimum TTL of one second, and a counter that is incremented often would then never
+     * expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
         Bytes name = bytes(key);

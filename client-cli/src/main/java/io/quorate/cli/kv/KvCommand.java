@@ -91,7 +91,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         return code;
     }
 
-    /** Saves the session after a failure. An error in saving must not hide the command's own. */
+    /** Saves the session after a command failed. A save error must not hide that failure. */
     private void saveSession(Session open, Exception failed) {
         try {
             session.save(open);
@@ -101,8 +101,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs a transaction. If it ran but its response is lost, so that it is unknown whether the
-     * condition held, prints an error and returns empty.
+     * Runs a transaction. If it was applied but its result is lost, it is unknown whether its
+     * condition held. This method then prints an error and returns empty.
      */
     public final Optional<TxnResult> runTxn(Kv store, Txn txn) {
         try {

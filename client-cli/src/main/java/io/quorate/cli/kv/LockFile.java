@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class LockFile implements AutoCloseable {
 
-    /** How long to wait for the lock. A holder writes only a few bytes, so a slow one is stuck. */
+    /** How long to wait for the lock. Ample, because its holder writes only a few bytes. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /**

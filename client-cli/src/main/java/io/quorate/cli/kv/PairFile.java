@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 /** The input of 'put --file': on each line a key, a tab and a value, with {@link Escapes}. */
 final class PairFile {
 
-    /** The file's size limit: it is held in memory, to check all lines before storing any. */
+    /** The file's size limit. The file is kept in memory, to check it before the first put. */
     private static final int BYTES_MAX = 64 << 20;
 
     /** The file's content, with one character for each byte (ISO 8859-1). */

@@ -83,7 +83,11 @@ public final class RangeOptions {
                             + " means no bound")
     private long maxCreate;
 
-    /** Applies the options. Throws {@code IllegalArgumentException} for a negative revision. */
+    /**
+     * Adds the sort order and revision filters to a query.
+     *
+     * @throws IllegalArgumentException if a revision is negative
+     */
     RangeQuery of(RangeQuery whole) {
         return sorted(whole, sortBy, order)
                 .within(new Revisions(minMod, maxMod, minCreate, maxCreate));

@@ -109,7 +109,7 @@ final class SessionFile {
         }
     }
 
-    /** Merges the file's token into the session. Returns whether the file is up to date. */
+    /** Merges the file's token into the session. Returns whether the file has the merged token. */
     private static boolean isSaved(Session session, Path path) throws IOException {
         Token there = read(path);
         session.merge(there);

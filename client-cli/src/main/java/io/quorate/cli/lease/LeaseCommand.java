@@ -128,7 +128,8 @@ public final class LeaseCommand extends CommandGroup {
                     validUntil = sentNanos + lease.ttl().toNanos();
                     pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
                 } catch (KvException why) {
-                    // Retry until the lease expires, so that it survives a leader election.
+                    // Retry until the lease expires, so that a leader election does not end the
+                    // lease.
                     boolean lasts = System.nanoTime() - validUntil < 0;
                     boolean isGone =
                             why.reason() == Reason.LEASE_NOT_FOUND

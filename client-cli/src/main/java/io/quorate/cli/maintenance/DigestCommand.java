@@ -55,8 +55,8 @@ public final class DigestCommand extends KeyspaceScopedCommand {
         List<DigestComparison> groups = new ArrayList<>(Futures.successful(asked));
         groups.sort(Comparator.comparingInt(each -> WORST_FIRST.indexOf(each.verdict())));
         boolean allMatch = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
-        // If a group did not answer, throw its error. But if another group's digests differ, report
-        // that mismatch instead.
+        // Throw the error of any group that did not answer, but only if all other groups' digests
+        // match. A mismatch is more important to report.
         if (allMatch) asked.forEach(Futures::await);
         if (wantsJson()) printJson(json -> fields(json, groups));
         else print(groups, streams);

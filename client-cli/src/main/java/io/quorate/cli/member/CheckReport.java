@@ -12,7 +12,7 @@ import java.io.IOException;
 /** Prints how a membership change, or stopping some members, would affect each keyspace. */
 record CheckReport(CheckResult result, boolean isSafe) {
 
-    /** Prints the report, which as text ends with the summary. Returns the exit code. */
+    /** Prints the report as JSON, or as a table plus the summary. Returns the exit code. */
     int print(Subcommand command, String summary) throws IOException {
         if (command.wantsJson()) {
             command.printJson(this::fields);

@@ -97,7 +97,7 @@ abstract class MemberChangeCommand extends Subcommand {
 
     /**
      * The kvd command lines that start the new nodes, one per line. Empty if the cluster's status
-     * cannot be read, as after Ctrl-C; the membership change is accepted all the same.
+     * cannot be read, for example after Ctrl-C. That does not affect the membership change.
      *
      * @param site selects the site of the new nodes, if the cluster has sites
      */

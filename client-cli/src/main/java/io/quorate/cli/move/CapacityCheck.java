@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * Checks in an import's dry run whether all keys fit the keyspace's limits. To count overwritten
- * keys correctly, the check keeps every key's size in memory. That is costly, so the check runs
- * only if the keyspace would exceed a limit with every imported key counted as new.
+ * keys correctly, the check keeps every key's size in memory, which is costly. So it runs only if a
+ * cheap estimate, which counts every imported key as new, exceeds a limit.
  */
 final class CapacityCheck {
 

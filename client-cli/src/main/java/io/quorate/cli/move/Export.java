@@ -97,7 +97,7 @@ final class Export {
         lines.flush();
     }
 
-    /** Copies the keys after {@code lastKey}, at one revision unless this is a quorum keyspace. */
+    /** Copies the keys after {@code lastKey}, all at one revision (except in a quorum keyspace). */
     private void copyAfter(Bytes lastKey, ExportWriter lines) throws IOException {
         KvClient reader = isOfRing ? client : KeyCursor.atRevision(latest, head.revision());
         Function<List<KeyValue>, List<Entry>> toEntries =

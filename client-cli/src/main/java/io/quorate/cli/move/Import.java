@@ -177,9 +177,9 @@ final class Import {
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Advance to twice etcd's revision as a safety margin. After the dump, etcd may keep
-            // taking writes to keys that were not dumped. So etcd's clients may have seen higher
-            // revisions than the dump shows.
+            // Skip to twice the dump's etcd revision, as a safety margin. etcd's clients may have
+            // seen higher revisions than the dump's, because etcd may keep taking writes to keys
+            // that were not dumped.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

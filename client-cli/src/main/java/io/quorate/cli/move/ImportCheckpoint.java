@@ -20,12 +20,13 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The file that records an import's progress. The cluster may have more keys than the file counts,
- * but never fewer.
+ * The file that records an import's progress. The file may lag behind the import, but never counts
+ * a key that has not been stored.
  *
- * @param task names the source, the target and the options; another task cannot use the file
- * @param epoch the cluster's epoch, which a disaster recovery raises. Such a recovery may lose keys
- *     that an earlier run counted
+ * @param task identifies the import by its source, target and options; another import cannot use
+ *     the file
+ * @param epoch the cluster's epoch, which rises at each disaster recovery. A recovery may lose
+ *     imported keys, so a file from another epoch is rejected
  */
 record ImportCheckpoint(Path file, String task, long epoch) {
 

@@ -66,7 +66,8 @@ final class ImportStats {
 
     void restore(JsonFields saved) throws JsonParseException {
         for (KeyOutcome outcome : KeyOutcome.values()) {
-            // Checkpoints of releases without quorum keyspaces lack these two counts.
+            // These two counts are missing from checkpoints written before quorum keyspaces
+            // existed.
             boolean mayLack =
                     outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
             if (mayLack && !saved.has(outcome.name())) continue;

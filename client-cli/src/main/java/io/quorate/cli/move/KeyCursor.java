@@ -40,8 +40,8 @@ final class KeyCursor implements AutoCloseable {
     }
 
     private void requestRest() {
-        // Start at the last key read, not after it. The next possible key is one byte longer, and
-        // may exceed the size limit for range bounds.
+        // Start at the last key read, although that reads it twice. Starting after it would need a
+        // bound that is one byte longer than the key, which may exceed the size limit for bounds.
         Bytes start = lastKey.isEmpty() ? prefix : lastKey;
         pages = client.pages(RangeQuery.between(start, prefix.prefixEnd()));
         hasAdvanced = false;

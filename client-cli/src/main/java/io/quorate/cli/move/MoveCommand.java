@@ -100,9 +100,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // This exit code is used only if no key was changed. So an unknown outcome gets
-            // UNREACHABLE instead of the usual "a write may have happened". Even a query for a
-            // lease's TTL can have an unknown outcome, because the query goes through the log.
+            // The exit code chosen here is used only if no key was changed. So an unknown outcome
+            // gets UNREACHABLE, not OUTCOME_UNKNOWN, which would suggest a write. Even reading a
+            // lease's TTL can have an unknown outcome, because that read goes through the log.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

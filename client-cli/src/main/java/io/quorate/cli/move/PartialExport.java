@@ -26,7 +26,7 @@ import java.util.Optional;
  */
 record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
 
-    /** The longest line. A value can grow sixfold by escaping; the rest is room for the key. */
+    /** The longest line: six times the largest value, for escaping, plus room for the key. */
     private static final int LINE_BYTES_MAX = 7 * Limits.VALUE_BYTES_MAX;
 
     /** Reads the valid beginning of an export; empty if the stream has no export header. */

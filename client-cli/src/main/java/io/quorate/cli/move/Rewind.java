@@ -66,7 +66,7 @@ final class Rewind {
         }
     }
 
-    /** What to rewind: a prefix, from the latest revision to an earlier one. */
+    /** The key prefix to rewind, {@code from} the latest revision {@code to} an earlier one. */
     record Span(Bytes prefix, long from, long to) {}
 
     private final KvClient client;

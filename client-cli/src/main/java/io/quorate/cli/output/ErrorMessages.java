@@ -10,7 +10,7 @@ import java.util.Set;
 /** Describes a failure in one line: what went wrong, why, the command's outcome, and what to do. */
 public final class ErrorMessages {
 
-    /** A failure reason's description, and the exit code if the command did not take effect. */
+    /** For one failure reason: its text, and the exit code to use if the command had no effect. */
     private record Summary(int exitCode, String description) {}
 
     private ErrorMessages() {}
@@ -55,7 +55,7 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }
 
-    /** The reason's name for scripts. OTHER is printed as PROTOCOL_BROKEN, for compatibility. */
+    /** The name that scripts see. For compatibility, the reason OTHER is named PROTOCOL_BROKEN. */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }

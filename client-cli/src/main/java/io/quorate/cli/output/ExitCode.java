@@ -2,7 +2,7 @@ package io.quorate.cli.output;
 
 public final class ExitCode {
 
-    /** The command is done. */
+    /** The command succeeded. */
     public static final int DONE = 0;
 
     /** The key does not exist, or the cluster refused the command. Nothing was changed. */

@@ -194,7 +194,7 @@ public final class Json {
         return escaped.toString();
     }
 
-    /** Escapes backspace and form feed numerically, to match the output of earlier releases. */
+    /** Writes backspace and form feed as Unicode escapes, as earlier releases did. */
     @SuppressWarnings("serial") // never serialized
     private static final class Escapes extends CharacterEscapes {
 

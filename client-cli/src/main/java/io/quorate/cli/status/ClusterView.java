@@ -23,7 +23,7 @@ public record ClusterView(MemberStatus best) {
 
     /**
      * An address for each member, including those that are down. If a member is up but kvctl cannot
-     * reach its advertised address, an endpoint that has answered stands in for it.
+     * reach its advertised address, the list has the address of an endpoint that answered instead.
      *
      * @throws KvException if no member answers
      */

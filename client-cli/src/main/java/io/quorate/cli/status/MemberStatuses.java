@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** The status of all members that can be found from some endpoints, in the order kvctl asked. */
+/** The status of each member discovered from the endpoints, in the order kvctl asked them. */
 public record MemberStatuses(List<Row> rows) {
 
     private static final Comparator<MemberStatus> PROGRESS =

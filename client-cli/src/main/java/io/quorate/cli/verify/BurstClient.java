@@ -72,9 +72,9 @@ final class BurstClient {
     }
 
     /**
-     * Creates keys with exactly-once writes, each on condition that its key is absent. If the
-     * cluster applied a retried write twice, the condition would fail, and the history would show
-     * that failure.
+     * Tests exactly-once writes by creating keys, each on condition that it is absent. If the
+     * cluster applied a retried write twice, the second attempt would find the key, and the history
+     * would show a failed condition.
      */
     void createExactlyOnce() {
         registered().ifPresent(this::create);

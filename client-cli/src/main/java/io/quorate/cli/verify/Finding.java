@@ -38,7 +38,7 @@ public record Finding(String checker, Verdict verdict) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // Revisions may guide the linearizability search only if they passed the order check.
+            // Use revisions as hints for the linearizability search only if their order is valid.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)

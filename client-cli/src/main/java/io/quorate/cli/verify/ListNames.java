@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.random.RandomGenerator;
 
 /**
- * Names the lists of a run. After some appends the clients move on to a new list: each read returns
- * a whole list, so one long list would dominate a long run. Thread-safe.
+ * Names the lists of a run. After a fixed number of appends, a list is replaced by a new one.
+ * Otherwise reads, which return a whole list, would get ever slower. Thread-safe.
  */
 final class ListNames {
 

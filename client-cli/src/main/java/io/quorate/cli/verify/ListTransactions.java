@@ -49,9 +49,10 @@ record ListTransactions(Function<String, Bytes> keys, long lease) {
     }
 
     /**
-     * Executes an append, or a transaction whose steps read lists and append to them.
+     * Executes an append, or a transaction whose steps read lists and append to them. One request
+     * reads the lists, and a second one writes them.
      *
-     * @throws KvException if the request with the writes failed
+     * @throws KvException if the second request failed
      */
     Outcome execute(Kv kv, Invocation invocation) {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {

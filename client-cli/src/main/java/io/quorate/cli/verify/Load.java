@@ -4,7 +4,7 @@ package io.quorate.cli.verify;
 public enum Load {
     /** Only the small requests of the workload's clients. */
     NORMAL(50),
-    /** Adds an {@link OverloadGenerator}. Half of the writes of {@link BurstClient} are large. */
+    /** Adds an {@link OverloadGenerator}, and makes half the {@link BurstClient} writes large. */
     OVERLOAD(2);
 
     private final int singleRequests;

@@ -51,9 +51,9 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Opens a new client for this member if a different member has answered. That means that
-         * the old client has failed over, and would keep using the wrong member. A new client knows
-         * only this member's address, so its first answer reveals this member's id.
+         * Replaces this member's client if it has failed over, because it would keep using the
+         * wrong member. A client starts with only this member's address, so its first response
+         * gives this member's id. A later response with another id shows a failover.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered
@@ -113,7 +113,7 @@ final class MemberClients implements AutoCloseable {
         return members.get(start % members.size());
     }
 
-    /** The client for the reads at the end of a run, from the member with this index. */
+    /** The client of the member at this index, with the timeout for a run's final reads. */
     KvClient forLastReads(int index) {
         KvClient client = members.get(index).client;
         return client.with(client.options().withTimeout(LAST_READ_TIMEOUT));

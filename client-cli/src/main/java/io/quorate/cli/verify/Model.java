@@ -11,7 +11,7 @@ public enum Model {
      * was never written.
      */
     SESSIONS,
-    /** Both linearizability and session guarantees, with the same clients. */
+    /** Checks both linearizability and session guarantees, using the same clients for both. */
     ALL,
     /** The guarantees of a quorum keyspace, which {@link QuorumWorkloadRun} checks. */
     QUORUM,

@@ -108,7 +108,7 @@ final class OperationGenerator {
         return "r/" + number;
     }
 
-    /** A read of all keys with a prefix that ends in '/'. The range ends at the next byte, '0'. */
+    /** A read of all keys in a folder such as "r/". The range ends at "r0", as '0' follows '/'. */
     private static Invocation range(String folder, Level level) {
         return new Invocation.Range(folder, folder.replace('/', '0'), level);
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Overloads a cluster with large writes that change nothing, so that it refuses requests and their
- * clients must repeat them. It has connections of its own. One thread starts and closes it.
+ * Overloads a cluster with large transactions that change no key. The cluster then refuses some
+ * requests, so the test's clients must retry. Uses its own connections. Owned by one thread.
  */
 final class OverloadGenerator implements AutoCloseable {
 

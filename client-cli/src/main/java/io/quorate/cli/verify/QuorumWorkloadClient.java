@@ -29,7 +29,7 @@ final class QuorumWorkloadClient {
     private Token token = Token.NONE;
     private long puts;
 
-    /** Creates client {@code number}, from 1. Clients with odd numbers use a session. */
+    /** Creates a client. Clients are numbered from 1, and odd-numbered ones use a session. */
     QuorumWorkloadClient(
             int number,
             int copies,

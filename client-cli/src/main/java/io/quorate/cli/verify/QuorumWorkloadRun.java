@@ -86,7 +86,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         }
     }
 
-    /** Creates a keyspace of counters or sets, if the cluster's release supports them. */
+    /** Creates a keyspace of counters or sets. Does nothing if the cluster lacks that feature. */
     private void addDataType(
             String suffix, String promise, QuorumSettings.Conflict type, int copies) {
         String name = keyspace + "-" + suffix;
@@ -143,7 +143,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         return 2 * answered > copies ? findings : Finding.weakened(findings, NO_MAJORITY);
     }
 
-    /** Tries a read with ever smaller quorums. Returns the first quorum that works, or 0. */
+    /** Returns the largest quorum with which the read succeeds, or 0 if there is none. */
     private static int highestQuorum(int copies, IntConsumer read) {
         for (int r = copies; r > 0; r--) {
             try {

@@ -78,7 +78,7 @@ public final class TxnWorkload {
         }
     }
 
-    /** Transfers between accounts in two or more keyspaces. */
+    /** Runs one bank transfer between accounts in two or more keyspaces. */
     public void transfer(Kv store, RandomGenerator random) {
         accounts.transfer(store, random.nextInt(1, accounts.keyspaces().size()), random);
         transfers.incrementAndGet();

@@ -45,7 +45,7 @@ final class TxnWorkloadRun extends WorkloadDriver<List<Finding>> {
         create(name, () -> client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE, engine));
     }
 
-    /** Runs the clients. Every second one uses exactly-once writes. */
+    /** Runs the clients. Half of them use exactly-once writes. */
     private void load(TxnWorkload workload) {
         List<KvClient> stores = List.of(client, client.exactlyOnce());
         runClients(

@@ -119,7 +119,7 @@ public abstract class WorkloadDriver<R> {
         }
     }
 
-    /** Counts a failed step, and pauses its client. */
+    /** Counts a failed operation, and briefly pauses the calling client's thread. */
     void onFailure(KvException failed) {
         failures.incrementAndGet();
         LockSupport.parkNanos(PAUSE_NANOS);

@@ -21,8 +21,8 @@ final class WorkloadRounds {
     private static final Duration TIME_MIN = Duration.ofSeconds(2);
 
     /**
-     * The last round, numbered from 1. All guarantees held in the earlier rounds, which had {@code
-     * earlierOperations} operations.
+     * The last round that ran; {@code number} counts from 1. The rounds before it had {@code
+     * earlierOperations} operations in total, and violated no guarantee.
      */
     record Last(
             int number,
@@ -55,7 +55,7 @@ final class WorkloadRounds {
     }
 
     /**
-     * Runs until the clients have worked for the whole time, or until a round does not pass.
+     * Runs test rounds until the configured time is used up, or a round does not pass its checks.
      *
      * @throws io.quorate.client.KvException if a round could not begin
      */

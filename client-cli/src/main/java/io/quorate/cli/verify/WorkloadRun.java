@@ -41,7 +41,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
     public static final Duration LEFT_BEHIND = Duration.ofHours(1);
 
-    /** The most attempts to grant the run's lease, if their outcomes are unknown. */
+    /** The most attempts to grant the run's lease. Only an unknown outcome is retried. */
     private static final int GRANTS_MAX = 3;
 
     /** A client's pause after a failed request, so that it does not retry in a tight loop. */
@@ -200,7 +200,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return Optional.empty();
     }
 
-    /** Why a history proves nothing (no write was acknowledged); empty if it is usable. */
+    /** Why a history proves nothing; empty if it has at least one acknowledged write. */
     public static Optional<String> whyInconclusiveOf(History seen) {
         boolean hasWritten =
                 seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());

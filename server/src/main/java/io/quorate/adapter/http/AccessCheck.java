@@ -34,8 +34,8 @@ record AccessCheck(Authority authority, Executor thread) {
     }
 
     /**
-     * Responds with the data from {@code page}, if the caller is authorized. {@code page} gets the
-     * user's name and the request's sender. While authentication is off, both are empty.
+     * Responds with the data from {@code page}, if the caller is authorized. {@code page} is passed
+     * the user's name and {@code visitor}, or two empty values while authentication is off.
      */
     CompletionStage<HttpReply> console(
             Visitor visitor, Permission permission, String path, Page page) {
@@ -49,7 +49,7 @@ record AccessCheck(Authority authority, Executor thread) {
         CompletionStage<HttpReply> reply(String user, Optional<Visitor> visitor);
     }
 
-    /** Authorizes a console request. Sign-in is required, whatever anonymous users may do. */
+    /** Authorizes a console request. Requires sign-in, even if anonymous users have the right. */
     CompletionStage<String> admit(Visitor visitor, Permission permission, String path) {
         if (visitor.isOverheard()) return overheard();
         if (visitor.secret().isEmpty()) return refused(Kind.UNAUTHENTICATED, "sign in first");

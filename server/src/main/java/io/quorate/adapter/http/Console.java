@@ -35,7 +35,7 @@ public interface Console {
 
         record Keyspaces(ReadLevel level) implements Query {}
 
-        /** Asks for the first keys of a keyspace with a prefix. */
+        /** Asks a keyspace for the first keys that begin with {@code prefix}. */
         record Keys(String keyspace, byte[] prefix, ReadLevel level) implements Query {}
 
         /** Asks for a key and its earlier versions. */
@@ -54,7 +54,7 @@ public interface Console {
 
         record Done(long revision) implements Outcome {}
 
-        /** The change was not done, and never will be. */
+        /** The change did not take effect, and cannot take effect later. */
         record NotDone(String why) implements Outcome {}
 
         /** The change may have been done, or may still be. */

@@ -22,7 +22,7 @@ public final class OriginPolicy {
 
     private final Set<String> names = new TreeSet<>(Set.of("localhost"));
 
-    /** Takes the node's own names, in lower case. */
+    /** Creates a policy that accepts localhost and the given lower-case names of this node. */
     public OriginPolicy(Collection<String> own) {
         names.addAll(own);
     }
@@ -58,8 +58,8 @@ public final class OriginPolicy {
     }
 
     /**
-     * Whether a request may change keys, which only this server's own web page may do. Browsers
-     * send an Origin header with every POST, so a request without one is not from that page.
+     * Whether a request may change keys, which only this server's own web page may do. The Origin
+     * or Sec-Fetch-Site header must show that origin. Browsers send Origin with every POST.
      */
     boolean mayChange(Caller caller) {
         boolean isSameOrigin = isOwnOrigin(caller) || caller.site().equals("same-origin");

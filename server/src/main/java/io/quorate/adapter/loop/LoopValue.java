@@ -17,7 +17,7 @@ public final class LoopValue<T> implements Supplier<T> {
     private final Supplier<T> reader;
     private volatile T last;
 
-    /** Reads the first value on the calling thread, so the loop must not be changing it yet. */
+    /** Calls {@code reader} once on this thread, so the loop must not be changing the value yet. */
     public LoopValue(EventLoop loop, Supplier<T> reader) {
         this.loop = loop;
         this.reader = reader;

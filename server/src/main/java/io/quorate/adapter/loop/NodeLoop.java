@@ -17,9 +17,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The event loop that drives all replicas of a node, in passes: each pass runs the replicas that
- * have work. Any thread may post; on the loop itself, posting only enqueues. Queued client requests
- * have a limit, and the engines' flow control bounds the internal messages.
+ * The event loop that drives all replicas of a node. Each pass of the loop runs the replicas that
+ * have work. Any thread may post an input to a replica. Posting only queues the input, even on the
+ * loop's own thread. The queues are bounded: client requests by a limit, and internal messages by
+ * the consensus engines' flow control.
  */
 public final class NodeLoop implements Mailboxes {
 
@@ -68,7 +69,7 @@ public final class NodeLoop implements Mailboxes {
         this(loop, requestsMax, turnTook, fatal, BootTimeClock.ofThisMachine());
     }
 
-    /** The clock is read only on the loop, and must keep running while the machine is suspended. */
+    /** {@code clock} is read only on the loop. It must advance even while the machine sleeps. */
     NodeLoop(
             EventLoop loop,
             int requestsMax,

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects pauses of the event loop, such as garbage collection or a suspended process. A request
- * may wait in its socket for the whole pause. The request's timeout misses this wait, because the
- * timeout starts only when the request is read. Use only on the event loop.
+ * may wait in its socket for the whole pause. That wait does not count toward the request's
+ * timeout, which starts only when the request is read. Use only on the event loop.
  */
 final class PauseDetector {
 
@@ -16,8 +16,8 @@ final class PauseDetector {
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
     /**
-     * The interval of a timer that starts to tick after an event loop pause. Between any two ticks,
-     * the loop reads its sockets.
+     * The period of the timer that runs after an event loop pause. The loop reads its sockets
+     * between any two ticks, so counting ticks shows when it has read the backlog.
      */
     static final long TICK_NANOS = 30_000_000;
 
@@ -55,7 +55,7 @@ final class PauseDetector {
         pausedNanos += gap;
     }
 
-    /** The total length of the recent pauses, which may have delayed the data being read now. */
+    /** The total length of the loop's recent pauses. Data read now may have waited that long. */
     long pausedNanos() {
         running(clock.getAsLong());
         return pausedNanos;

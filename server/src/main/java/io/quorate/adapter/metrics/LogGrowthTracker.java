@@ -36,7 +36,10 @@ final class LogGrowthTracker {
         count++;
     }
 
-    /** Drops the sample whose two neighbors are closest in time, relative to the sample's age. */
+    /**
+     * Drops the sample that leaves the smallest gap in time, relative to that sample's age. So old
+     * samples end up further apart than recent ones.
+     */
     private void thinOut(long nowNanos) {
         int least = 1;
         double leastMissed = Double.MAX_VALUE;

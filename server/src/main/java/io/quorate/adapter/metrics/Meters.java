@@ -84,7 +84,7 @@ final class Meters {
 
     /** Registers a counter whose value is read at each scrape. */
     FunctionCounter counter(String name, String help, Tags tags, DoubleSupplier value) {
-        // Micrometer holds the second argument weakly, so it must be an object that stays alive.
+        // Micrometer holds the second argument weakly. Pass the registry, which stays alive.
         return FunctionCounter.builder(name, registry, _ -> value.getAsDouble())
                 .description(help)
                 .tags(tags)

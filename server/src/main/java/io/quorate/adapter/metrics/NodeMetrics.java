@@ -106,12 +106,16 @@ public final class NodeMetrics implements AutoCloseable {
                 isRefused);
     }
 
-    /** Registers TLS metrics. {@code exposed} ports accept plain text on a non-loopback address. */
+    /**
+     * Registers the TLS metrics.
+     *
+     * @param exposed the ports that accept connections without TLS on a non-loopback address
+     */
     public void watchTls(NodeTls tls, Collection<Port> exposed) {
         TlsMetrics.register(meters, tls, exposed);
     }
 
-    /** Reports the offset of this node's wall clock. */
+    /** Registers gauges for how far this node's wall clock is from the members' median. */
     public void watchClock(Supplier<Optional<Estimate>> offset) {
         meters.gauge(
                 "quorate.clock.offset.seconds",

@@ -30,9 +30,9 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
     }
 
     /**
-     * A replica's state: the local state for this node, and the last reported state for a peer. A
-     * replica with no report counts as serving, because this node gets no reports while it is
-     * outside the replica set.
+     * A replica's state: this node's own state, or the state that a peer last reported. A peer with
+     * no report counts as serving. Its silence proves nothing, because peers send no reports to a
+     * node that is outside the replica set.
      */
     private ReplicaCondition conditionOf(NodeId replica) {
         for (RingStatus.Peer peer : status.peers()) {

@@ -26,7 +26,7 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
     /** A key range is compacted only if at least a quarter of its stored bytes are garbage. */
     private static final int GARBAGE_PART = 4;
 
-    /** Multiplies garbage estimates on a nearly full disk, so that compaction starts sooner. */
+    /** On a nearly full disk, garbage counts this many times, so compaction starts sooner. */
     private static final int SHORT_WEIGHT = 4;
 
     /** The most live bytes that one step of the scan reads: half of a compaction's output file. */
@@ -111,7 +111,8 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
         int shared = Math.max(0, Arrays.mismatch(keyBefore, key));
         long row = (long) ROW_OVERHEAD_BYTES + key.length - shared + valueBytes;
         row += shared / RESTART_INTERVAL;
-        // Each SST block also stores an uncompressed key and an index key. Add this row's share.
+        // Each SST block stores two extra keys: its uncompressed first key, and its index key.
+        // Charge this row for them in proportion to how much of a block it fills.
         return row + (shared + key.length) * Math.min(row, BLOCK_BYTES) / BLOCK_BYTES;
     }
 

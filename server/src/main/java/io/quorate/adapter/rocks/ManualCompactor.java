@@ -70,7 +70,7 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // Compact the column families CHANGES and HISTORY first: they need almost no free disk.
+        // Compact CHANGES and HISTORY first: compacting them needs almost no free disk space.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -196,8 +196,8 @@ final class ManualCompactor implements AutoCloseable {
                 GarbageScan.Usage range = scan.next(next);
                 if (range.isWorthCompacting()) compact(range);
                 next = range.to;
-                // The column family CHANGES is in revision order and loses only its oldest rows, so
-                // its scan can stop at the first mostly live range.
+                // The column family CHANGES is sorted by revision, and only its oldest rows are
+                // deleted. So once a range is mostly live rows, the scan can stop.
                 boolean isRestLive = this == changes && !range.isWorthCompacting();
                 isRunning = !range.isLast() && !isRestLive;
                 return true;

@@ -53,8 +53,8 @@ public final class RocksBudget {
     private static final double INDEX_RATIO = 0.5;
 
     /**
-     * Log2 of the number of cache shards. RocksDB's default makes shards too small for the filter
-     * of a large file, so every get would read that filter from disk.
+     * Log2 of the number of block cache shards. With RocksDB's default, a shard is too small to
+     * hold the Bloom filter of a large file, so every get would read that filter from disk.
      */
     private static final int CACHE_SHARD_BITS = 2;
 
@@ -135,7 +135,7 @@ public final class RocksBudget {
         return memory.orElseThrow();
     }
 
-    /** Releases the shared memory for a database that was closed or failed to open. */
+    /** Call when a database closes or fails to open. The last one frees the shared memory. */
     synchronized void releaseMemory() {
         if (--users > 0) return;
         memory.orElseThrow().memtables().close();

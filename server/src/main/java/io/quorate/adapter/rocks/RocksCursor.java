@@ -140,7 +140,7 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /** Frees the iterator. Hold the store's {@code CloseGuard}, unless the store is closing. */
+    /** Frees the iterator. Callers must hold the close guard, unless the store is closing. */
     void release() {
         if (released) return;
         released = true;

@@ -19,12 +19,12 @@ public record RocksLimits(
      */
     public static final int COMPACTION_THREADS = 2;
 
-    /** The usual minimum of file descriptors per store: enough for ten open SST files. */
+    /** The usual minimum of file descriptors per store: ten for SST files, ten reserved. */
     public static final int STORE_FILES_USUAL = 20;
 
     /**
-     * The absolute minimum of descriptors for a store: two for open SST files, and ten that RocksDB
-     * reserves. It uses nine of those ten for the directory, lock, logs and manifest.
+     * The fewest file descriptors that a store needs: two for open SST files, and ten that RocksDB
+     * reserves for other files. Its directory, lock file, logs and manifest use nine of the ten.
      */
     public static final int STORE_FILES_MIN = 12;
 

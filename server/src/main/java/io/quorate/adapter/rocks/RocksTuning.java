@@ -29,9 +29,10 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * About how many memtables exist at once. Each gets this share of the memtable budget. Two
-     * column families are busy: current values, and changes by revision. Each has one active
-     * memtable and up to two being flushed, which makes two to six in all.
+     * The memtable budget is divided by this number to get one memtable's size. About this many
+     * memtables exist at once. Two column families are busy: current values, and changes by
+     * revision. Each has one active memtable and up to two being flushed, so two to six exist in
+     * all.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 

@@ -6,7 +6,7 @@ package io.quorate.adapter.rocks;
  */
 final class ScanThrottle {
 
-    /** The minimum pause between two passes. */
+    /** The minimum pause between two scans for garbage. */
     private static final long PAUSE_NANOS_MIN = 5_000_000_000L;
 
     /** The pause after a scan is at least this multiple of the time that the scan spent working. */

@@ -4,13 +4,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Paces writes while RocksDB throttles them because compactions are behind. RocksDB delays each
- * write in proportion to the size of the previous write, even a refused one
- * (db/write_controller.cc). So each early retry renews the delay, and a writer that keeps retrying
- * early never succeeds. For the writing thread only.
+ * write in proportion to the previous write's size, even if it refused that previous write
+ * (db/write_controller.cc). So a retry that comes too early is refused and restarts the delay, and
+ * a writer that always retries early never succeeds. For the writing thread only.
  */
 final class WriteThrottle {
 
-    /** A throttled writer earns credit for a later burst while idle, but for at most this long. */
+    /** Idle time earns a throttled writer a later burst. At most this much idle time counts. */
     private static final long CATCH_UP_NANOS_MAX = 10_000_000;
 
     private final LongSupplier bytesPerSecond;
@@ -47,8 +47,8 @@ final class WriteThrottle {
     }
 
     /**
-     * Records a refused write. The retry must wait as long as this write and the previous write
-     * together would take at the allowed write rate.
+     * Records that the store refused a write. The delay before the retry is the size of this write
+     * plus the size of the previous write, divided by the allowed write rate.
      */
     void refused(int bytes) {
         isActive = true;

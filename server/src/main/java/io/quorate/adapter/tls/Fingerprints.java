@@ -32,8 +32,8 @@ final class Fingerprints {
     private static final String ECDSA_OIDS = "1.2.840.10045.4.";
 
     /**
-     * The order n of each supported elliptic curve, needed to compute the second valid form of an
-     * ECDSA signature. All are tried, because the CA's curve is unknown.
+     * The order n of each supported elliptic curve. It turns an ECDSA signature (r, s) into the
+     * equally valid (r, n - s). Every order is tried, because the CA's curve is unknown.
      */
     private static final List<BigInteger> ORDERS =
             Stream.of("secp256r1", "secp384r1", "secp521r1").map(Fingerprints::order).toList();

@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /**
  * The Netty event that tells later handlers a connection's protocol, encryption and peer. It fires
- * once, before the first byte. Until then they must write nothing, unless the port's mode is {@code
- * OFF}.
+ * once, before they receive any data. Those handlers must not write before this event, unless the
+ * port's TLS mode is {@code OFF}.
  *
  * @param identity empty if the peer presented no certificate
  */

@@ -54,7 +54,7 @@ public final class NodeTls implements AutoCloseable {
     public static NodeTls open(TlsSettings settings, Owner owner) throws CertificateFileException {
         var tls = new NodeTls(settings, owner, PendingHandshakes.TIMEOUT);
         if (tls.stores.isEmpty()) return tls;
-        // Reload in a separate task: an exception in the periodic one would silently end it.
+        // Run each reload as its own task, or an exception would silently stop all later reloads.
         Runnable reload = () -> tls.reloader.execute(tls::reload);
         var _ =
                 tls.reloader.scheduleWithFixedDelay(
@@ -122,7 +122,7 @@ public final class NodeTls implements AutoCloseable {
         own.map(CertificateStore::current).ifPresent(verified::verifyAll);
     }
 
-    /** When the first certificate in a file expires; empty if this node has no such file. */
+    /** The earliest expiry among a file's certificates; empty if this node has no such file. */
     public Optional<Instant> expiry(FileKind kind) {
         return switch (kind) {
             case CERTIFICATE -> expiry(own, files -> Optional.of(files.certificate()));

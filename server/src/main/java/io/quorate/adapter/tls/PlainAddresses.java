@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 final class PlainAddresses {
 
     /**
-     * How long to remember that an address has no TLS while no connection to it has been opened.
-     * Normally a reconnect opens one within this time.
+     * How long an address stays marked as plain text if no connection to it is opened. Normally the
+     * reconnect after the failed TLS handshake comes within this time.
      */
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 

@@ -16,8 +16,8 @@ abstract class ProtocolDetector extends ByteToMessageDecoder {
     private static final byte TLS_HANDSHAKE = 22;
 
     /**
-     * The first two bytes of HTTP/2's preface "PRI" (RFC 9113, section 3.4). In HTTP/1.1, only
-     * WebDAV methods begin with them.
+     * The bytes "PR", which begin HTTP/2's preface (RFC 9113, section 3.4). The only HTTP/1.1
+     * requests that begin with "PR" are those of WebDAV, such as PROPFIND.
      */
     private static final short HTTP_2_PREFACE = ('P' << 8) | 'R';
 

@@ -93,7 +93,8 @@ record TlsContext(
     private static SSLContext jdk(
             List<X509Certificate> chain, PrivateKey key, Optional<ChainVerifier> verifier)
             throws GeneralSecurityException, IOException {
-        // Unlike PKCS12, JKS accepts a chain in any order, and derives no key from the password.
+        // Use JKS because, unlike PKCS12, it accepts a certificate chain in any order and runs no
+        // key derivation on the password.
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));

@@ -156,9 +156,9 @@ public final class TlsPort {
         }
 
         /**
-         * Passes a connection to the later handlers after its TLS handshake. The handshake's time
-         * and byte limits end here, except for a caller at the peer port that has no node
-         * certificate. Such a caller stays connected only to receive an error.
+         * Passes a connection to the later handlers after its TLS handshake, and lifts the
+         * handshake's time and byte limits. The limits stay for a caller at the peer port that has
+         * no node certificate, because that caller stays connected only to receive an error.
          */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =

@@ -27,7 +27,7 @@ record TrustedCas(Path file, X509TrustManager verifier) {
         SERVER
     }
 
-    /** The {@code authType} for the JDK's trust manager. TLS 1.3 uses certificates only to sign. */
+    /** The JDK trust manager's {@code authType}. In TLS 1.3, certificates do no key exchange. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
     static TrustedCas of(PemFile file) throws CertificateFileException {

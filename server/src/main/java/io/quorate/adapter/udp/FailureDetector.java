@@ -53,7 +53,7 @@ public final class FailureDetector {
     private long alarmNanos;
 
     /**
-     * @param guard runs a step at once, and stops the node if it throws
+     * @param guard runs a task immediately, and stops the node if the task throws
      * @param tls the peer port's TLS mode; under {@code ONLY}, every datagram is encrypted
      */
     public FailureDetector(

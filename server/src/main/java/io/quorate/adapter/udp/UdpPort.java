@@ -28,7 +28,7 @@ final class UdpPort extends SimpleChannelInboundHandler<DatagramPacket> {
     private final Consumer<ByteBuffer> receiver;
     private Optional<Channel> channel = Optional.empty();
 
-    /** The receiver must not keep the bytes. */
+    /** {@code receiver} gets each incoming datagram, and must not keep the buffer. */
     UdpPort(Consumer<ByteBuffer> receiver) {
         super(DatagramPacket.class);
         this.receiver = receiver;

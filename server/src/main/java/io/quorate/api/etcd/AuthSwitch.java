@@ -44,9 +44,9 @@ final class AuthSwitch {
     }
 
     /**
-     * Prepares for a change of users or roles, and completes when the change can be attempted. If
-     * authentication is off, this method enables it in open mode, where anonymous callers have the
-     * role root. Authentication stays off if the change would fail anyway.
+     * Prepares for a change of users or roles, and completes when the change can be attempted. Such
+     * a change needs authentication to be on. If it is off, this method turns it on in open mode,
+     * where anonymous callers have the role root. It stays off if the change would fail anyway.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.caughtUp().thenCompose(_ -> open(call, canSucceed));
@@ -125,8 +125,8 @@ final class AuthSwitch {
     }
 
     /**
-     * Revokes the roles of the user anonymous. The role root goes last, because the caller may be
-     * anonymous and needs it to revoke the others.
+     * Revokes the anonymous user's roles. The root role is revoked last, because the caller may be
+     * the anonymous user, who needs that role to revoke the others.
      */
     private static CompletableFuture<Etcd.HeaderResponse> revokeAll(
             EtcdCall call, List<String> roles) {

@@ -63,7 +63,7 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** Methods that inspect a member. The member serves them even while it refuses all others. */
+    /** RPCs that inspect a member. The member serves these even while it refuses all other RPCs. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final Set<String> READ_ONLY =
@@ -328,7 +328,7 @@ public final class EtcdApi {
 
     /**
      * Registers a method that changes users or roles. Unlike etcd, Quorate has users only while
-     * authentication is on, so a call may first turn it on.
+     * authentication is on. So a call of this method may first turn authentication on.
      */
     private <Q, A extends Message> void ofAccounts(
             MethodDescriptor<Q, A> method,

@@ -138,8 +138,10 @@ final class EtcdAuth {
     }
 
     /**
-     * Deletes a role. Until an etcd client enables authentication, the role "root" is not really
-     * deleted. Instead it is revoked from all users except the anonymous user.
+     * Deletes a role.
+     *
+     * <p>Until an etcd client enables authentication, a request to delete the role "root" only
+     * revokes it from the named users. The role still exists, and the anonymous user keeps it.
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
@@ -255,9 +257,8 @@ final class EtcdAuth {
     }
 
     /**
-     * Sends a change to users or roles, and translates its errors to etcd's. Fails with the error
-     * {@code ofName} if a user or role to add already exists, if one to change is missing, or if
-     * authentication is off.
+     * Sends a change to users or roles. Three errors are replaced by the etcd error {@code ofName}:
+     * the user or role already exists, it does not exist, or authentication is off.
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

@@ -11,17 +11,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member accepts etcd's clients. The member refuses them while it is far
- * behind after its start, and once it is removed from the cluster. These clients spread their calls
- * over all members that respond. They expect a lagging or removed member not to respond. Runs on
- * the event loop.
+ * Decides whether this member accepts etcd clients. It refuses them while it is still far behind
+ * after starting, and after its removal from the cluster. The reason is that etcd clients spread
+ * their calls over all members that respond, and expect lagging or removed members not to respond.
+ * Runs on the event loop.
  */
 final class EtcdAvailability {
 
     /** For this long after a member starts, calls may wait for the member to find a leader. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A member counts as far behind if it has not caught up this long after finding a leader. */
+    /** A member that has known a leader for this long without catching up counts as far behind. */
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long CHECK_MILLIS = 50;

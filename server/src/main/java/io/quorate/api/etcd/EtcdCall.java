@@ -243,7 +243,10 @@ final class EtcdCall {
         return attempt(method, request, goesOn).thenAccept(_ -> {});
     }
 
-    /** Completes with the last response. */
+    /**
+     * Makes a call, and retries transient failures. Reads responses until the call ends or {@code
+     * goesOn} returns false, and completes with the last response.
+     */
     private <Q extends Message, A> CompletableFuture<A> attempt(
             MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
         var attempts = new Attempts<>(method, request, goesOn);
@@ -346,8 +349,8 @@ final class EtcdCall {
         }
 
         /**
-         * Whether to retry after this failure. A write that was refused for overload is not
-         * retried, because its client may have given up. A write that met a locked key is retried.
+         * Whether to retry after this failure. A write refused for overload is not retried, because
+         * its client may have given up. A write refused because its key is locked is retried.
          */
         private boolean mayPass(ErrorDetail detail) {
             if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
@@ -436,8 +439,9 @@ final class EtcdCall {
     }
 
     /**
-     * Completes when the store's revision is at least 1, because etcd's clients take revision 0 for
-     * "none". In an empty store, this creates revision 1 by a no-op change to the default keyspace.
+     * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
+     * "no revision". If the store is empty, this creates revision 1 by setting a limit of the
+     * default keyspace to the value that it already has.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node.revision() > 0) return completedFuture(null);
@@ -446,7 +450,7 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // An empty store has no key limit, so setting "no limit" only creates revision 1.
+        // A no-op write that creates revision 1: it removes a key limit that was never set.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

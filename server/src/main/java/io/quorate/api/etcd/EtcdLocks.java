@@ -173,9 +173,9 @@ final class EtcdLocks {
     }
 
     /**
-     * Tells the caller that it holds the lock. First waits until this member has applied the lock's
-     * revision. Reports success even if that wait fails, because an error would leave the caller
-     * holding the lock without knowing it.
+     * Tells the caller that it holds the lock, once this member has applied the write that granted
+     * the lock. Reports success even if the wait for that write fails, because an error would leave
+     * the caller holding the lock without knowing it.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(
@@ -219,7 +219,7 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // If the value's size is valid, INVALID means a bad leader key: report "not leader".
+        // INVALID means an oversized value or a bad leader key. Report the latter as "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

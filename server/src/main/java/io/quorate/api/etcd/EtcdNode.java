@@ -11,8 +11,8 @@ import io.quorate.etcd.Etcd;
 import java.util.UUID;
 
 /**
- * What etcd calls share at this node. {@code first} is the metadata group, which also stores the
- * default keyspace.
+ * The state that all etcd API calls on this node share. {@code first} is the metadata group, which
+ * also stores the default keyspace.
  */
 record EtcdNode(
         EventLoop loop,

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves range reads. etcd sends a range as one response, so its pages are collected first. Only
- * one call at a time collects more than a page, because several partial results could use up the
- * memory and deadlock. Runs on the event loop.
+ * Serves range reads. etcd's API returns a range in one response, so all pages are first collected
+ * in memory. Calls that need several pages run one at a time. Otherwise their partial results could
+ * fill the memory, and none could finish. Runs on the event loop.
  */
 final class EtcdRanges {
 
@@ -82,7 +82,10 @@ final class EtcdRanges {
                         _ -> page.isComplete ? counted(call, query, page) : inTurn(call, query));
     }
 
-    /** Whether a get of one key answers the query. An empty range also uses one, for its header. */
+    /**
+     * Whether a single-key get can answer the query. A range that can hold no key also uses a get,
+     * only to obtain the response header.
+     */
     private static boolean isGet(RangeQuery query) {
         return query.keys().isEmpty() || (query.keys().isOne() && !query.isFiltered());
     }

@@ -93,9 +93,9 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether a read at this negative revision must fail as "compacted". In a transaction, etcd
-     * allows revisions down to -1 before the first compaction, and down to 0 afterwards. Outside
-     * transactions, etcd does not make this check.
+     * Whether a read at this negative revision must fail as "compacted", as it does in etcd. Inside
+     * a transaction, etcd rejects revisions below -1, and once it has compacted, also -1 itself.
+     * Outside transactions, etcd does not make this check.
      */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);
@@ -119,7 +119,10 @@ final class EtcdTxn {
                         });
     }
 
-    /** Reads at a past revision. An error fails the transaction only if this branch is taken. */
+    /**
+     * Reads at a past revision, before the transaction is proposed. If that revision is compacted
+     * or in the future, the transaction fails only if it takes the branch that contains this read.
+     */
     private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
         var range = step.query().request().toBuilder().setSerializable(false).build();
         var read = ranges.range(call, range).thenApply(found -> known(step, count(found)));

@@ -256,7 +256,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         }
     }
 
-    /** Cancels the watch. The reason is in Go's format for a status, as etcd's client expects. */
+    /** Cancels the watch. Formats the reason like a Go gRPC error, as etcd's client expects. */
     private void refuse(Status why) {
         String code =
                 switch (why.getCode()) {

@@ -81,7 +81,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         requestNext();
     }
 
-    /** Asks for the next request in a later task, because a client may have queued very many. */
+    /** Asks gRPC for the next request, in a new task so that a long backlog cannot hog the loop. */
     private void requestNext() {
         if (isBusy || isRequested || !deferred.isEmpty() || call.hasEnded() || !responses.isReady())
             return;
@@ -108,7 +108,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /**
      * Shrinks a request to an equivalent one of bounded size, by cutting overlong keys and dropping
-     * repeated filters. A watch keeps its request in memory, and no budget counts that.
+     * repeated filters. This is needed because a watch keeps its request, outside any memory
+     * budget.
      */
     private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
         var kept =
@@ -116,8 +117,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
                         .setKey(bounded(request.getKey()))
                         .setRangeEnd(bounded(request.getRangeEnd()))
                         .clearFilters();
-        // Cutting off a long start key and a long end key may have made them equal. If so, extend
-        // the end, so that a nonempty range stays nonempty.
+        // Truncating an overlong start key and end key may have made them equal. If so, append a
+        // zero byte to the end key, so that a nonempty range stays nonempty.
         if (request.getKey().size() > Limits.KEY_BYTES_MAX
                 && kept.getKey().equals(kept.getRangeEnd())
                 && !new EtcdKeys(request.getKey(), request.getRangeEnd()).isEmpty())
@@ -128,7 +129,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return kept.build();
     }
 
-    /** Cuts an overlong key to the limit plus one byte, keeping its order against valid keys. */
+    /** Truncates a key to one byte over the limit, so it compares the same with valid keys. */
     private static ByteString bounded(ByteString key) {
         return key.size() <= Limits.KEY_BYTES_MAX
                 ? key
@@ -168,9 +169,9 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /**
      * Answers a progress request once all watches have caught up. After a reconnect, a client
-     * resumes all its watches after the reported revision. So every watch must have reached that
-     * revision, or the client would miss events. No watch may have sent a later event, or the
-     * client would get that event twice.
+     * resumes all its watches after the revision in this answer. So every watch must have reached
+     * that revision, or the client would miss events. And every event sent so far must be at or
+     * below that revision, or the client would get the event twice.
      */
     private void checkProgress(boolean asksAtOnce) {
         if (watches.isEmpty()) progressTarget = 0;

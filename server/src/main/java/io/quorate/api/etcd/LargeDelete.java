@@ -67,8 +67,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // Read pages until there are at least two keys; a page may hold only one. The next delete
-        // stops just before the last key read, so with a single key it would delete nothing.
+        // The next delete covers the keys read here, except the last one, so it needs at least two.
+        // A page may hold only one key, so keep reading pages until there are two.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)
@@ -80,7 +80,10 @@ final class LargeDelete {
         return pages.stream().mapToInt(RangeResponse::getKvsCount).sum();
     }
 
-    /** The exclusive end of the next sub-range to delete: the last key read, or the range's end. */
+    /**
+     * The exclusive end of the next sub-range to delete. This is the end of the whole range if all
+     * remaining keys fit in one delete, and otherwise the last key that was read.
+     */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();
         return last.getLast() && keysIn(pages) <= partKeys

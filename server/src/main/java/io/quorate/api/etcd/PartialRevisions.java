@@ -8,10 +8,11 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits the memory in which etcd watches buffer events. A watch buffers a revision's events until
- * all of them have arrived. Over the limit, all of the node's watches pause, except the one that
- * has been buffering longest. That watch continues even if its client reads nothing. The unread
- * responses count against the memory budget for responses. Used on the event loop.
+ * Limits the memory that a node's etcd watches use to buffer events. A watch buffers a revision's
+ * events until all of them have arrived. Over the limit, all watches pause except the one that has
+ * been buffering longest, so that it can finish its revision and free its buffer. That watch
+ * continues even if its client reads nothing; its unread responses then count against the memory
+ * budget for responses. Used on the event loop.
  */
 final class PartialRevisions {
 
@@ -41,7 +42,7 @@ final class PartialRevisions {
         if (wasBelow) wake();
     }
 
-    /** Frees a watch's buffered bytes, after it has sent a revision or has ended. */
+    /** Frees the memory of a watch's buffered events, once they are sent or the watch ends. */
     void release(EtcdWatch watch) {
         waiting.remove(watch);
         Long held = holders.remove(watch);
@@ -55,8 +56,8 @@ final class PartialRevisions {
     }
 
     /**
-     * Wakes all paused watches. If their buffered events exceed the memory limit, wakes only the
-     * watch that has been buffering longest.
+     * Wakes all paused watches if the buffered events are within the memory limit. Otherwise wakes
+     * only the watch that has been buffering longest.
      */
     void wake() {
         if (bytes > bytesMax) {

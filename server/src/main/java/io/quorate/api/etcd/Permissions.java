@@ -39,7 +39,7 @@ final class Permissions {
         return grants;
     }
 
-    /** Converts etcd's key range. In a range, an empty start key means the lowest key. */
+    /** Converts etcd's key or key range. A range with an empty start begins at the lowest key. */
     private static KeyRange range(ByteString key, ByteString end) {
         boolean isFromFirst = !end.isEmpty() && (key.isEmpty() || key.equals(EtcdKeys.ZERO));
         var keys =

@@ -9,7 +9,10 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRead;
 
-/** An etcd range request in Quorate's terms. As in etcd, a negative limit or minimum means 0. */
+/**
+ * Translates an etcd range request to Quorate's API. As in etcd, a negative limit or a negative
+ * minimum revision counts as 0.
+ */
 record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
     private static final RequestContext EVENTUAL =

@@ -25,8 +25,8 @@ final class TxnParser {
     }
 
     /**
-     * @param listMax the most compares or operations allowed in one list at this nesting level. As
-     *     in etcd, each enclosing transaction's longest list is subtracted from the limit
+     * @param listMax the limit on the length of this transaction's compare, success and failure
+     *     lists. As in etcd, a nested transaction gets this limit minus the longest of the three
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();

@@ -28,11 +28,11 @@ import java.util.stream.Stream;
 /**
  * Translates an etcd transaction into Quorate's, and the result back.
  *
- * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate a condition sees
- * the operations before it. Where that matters the condition is moved to the front: {@code [put, if
- * C then A else B]} becomes {@code [if C then [put, A] else [put, B]]}. A condition is also moved
- * if one of its branches has a step that fails the whole transaction, so that no operation runs
- * before that failure.
+ * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate, a condition
+ * sees the effects of earlier operations. If that could change the result, the condition is moved
+ * to the front: {@code [put, if C then A else B]} becomes {@code [if C then [put, A] else [put,
+ * B]]}. A condition is also moved if one of its branches has a step that is known to fail the whole
+ * transaction. The failure then comes before any operation has run.
  */
 final class TxnPlan {
 
@@ -160,9 +160,9 @@ final class TxnPlan {
     }
 
     /**
-     * Translates an etcd compare. Quorate's compares accept neither empty ranges nor negative
-     * numbers, but the result of such a compare is known in advance. One that is always true
-     * becomes empty. One that is always false becomes a valid compare that always fails.
+     * Translates an etcd compare. Quorate does not accept a compare with an empty range or a
+     * negative number, but its result is known in advance. If that result is true, this returns
+     * empty. If it is false, this returns a valid compare that always fails.
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);

@@ -46,9 +46,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean isCancelled;
 
     /**
-     * The request of a unary call, held in this field until the client half-closes. If the request
-     * were forwarded earlier, gRPC would buffer it until the half-close. That buffer would leak if
-     * the call were cancelled or refused first.
+     * The request of a unary call. It is forwarded only once the client half-closes. If it were
+     * forwarded earlier, gRPC would buffer it until then, and would leak the buffer if the call
+     * were cancelled or refused in between.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
@@ -128,8 +128,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Stops forwarding a stream. The error is sent only after the leader's responses to all earlier
-     * requests, because the client treats an operation without a response as not done.
+     * Stops forwarding a stream. Waits for the leader's responses to all forwarded requests before
+     * sending the error. Otherwise the client would assume that those requests had no effect.
      */
     void endEarly(Failure why) {
         if (!isOpen) return;
@@ -213,9 +213,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The error for a forwarded call that the leader has not answered. A stream that reached the
-     * leader gets no error. Its pending operations may have taken effect, but an error would tell
-     * the client that none did.
+     * The error for a forwarded call that the leader has not answered. Empty for a stream that
+     * reached the leader, so that its gRPC status is passed on unchanged. That stream's pending
+     * operations may have taken effect, but an API error would tell the client that none did.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -32,9 +32,9 @@ import java.util.function.Supplier;
  * may just be lagging, so a name is reported as unknown only after a linearizable read has not
  * found it either. Runs on the event loop.
  *
- * @param mailbox takes the requests to the replica
- * @param applied finds a keyspace whose keys are in the applied state
- * @param directory knows where other keyspaces live
+ * @param mailbox posts requests to the group's replica on this node
+ * @param applied looks up a keyspace by name, among those stored in this group's applied state
+ * @param directory supplies the keyspace directory, which locates the keyspaces of other groups
  */
 public record KeyspaceResolver(
         Consumer<ReplicaInput> mailbox,
@@ -50,7 +50,7 @@ public record KeyspaceResolver(
         void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
     }
 
-    /** A resolver that also finds the keyspaces that {@code others} knows. */
+    /** A copy of this resolver that looks up unknown keyspace names in {@code others}. */
     public KeyspaceResolver with(Function<String, Optional<Keyspace>> others) {
         return new KeyspaceResolver(
                 mailbox,
@@ -87,8 +87,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The id of a write's keyspace. Empty if this node does not know that keyspace, or the one that
-     * the write's fencing token names.
+     * The id of a write's keyspace. Empty if this node does not know that keyspace. Also empty if
+     * the write has a fencing token from a keyspace that this node does not know.
      */
     public Optional<Integer> ofWrite(RequestContext write) {
         boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
@@ -215,9 +215,9 @@ public record KeyspaceResolver(
         }
 
         /**
-         * Reports the failure, or redirects the client if the keyspace lives in another group. Each
-         * group has its own revisions, so the read may have failed only because its revision was
-         * meant for that other group.
+         * Redirects the client if the keyspace belongs to another group, and otherwise reports the
+         * failure. Each group numbers its revisions separately, so a read sent to the wrong group
+         * may fail just because it asks for a revision of the right one.
          */
         @Override
         public void failed(Failure why) {

@@ -119,7 +119,7 @@ public sealed interface ReadLevel {
         }
     }
 
-    /** A read of this node's state, once that includes all that the session has seen. */
+    /** A local read that waits until this node has applied all that the session has seen. */
     record Session(
             SessionTokenState token,
             List<SessionGuarantee> guarantees,
@@ -133,8 +133,8 @@ public sealed interface ReadLevel {
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
                 throw GrpcErrors.invalid("unknown session guarantee");
             }
-            // Use the replica's own wait limit if the client asked for 0, or for a day or more. An
-            // unsigned value of 2^63 or more is negative here.
+            // If the client asked to wait 0 ms, or a day or more, use the replica's own wait limit.
+            // The field is unsigned, so a negative long here also means more than a day.
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             return new Session(

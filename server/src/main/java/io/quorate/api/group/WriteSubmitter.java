@@ -92,9 +92,9 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. Some errors mean that an earlier
-     * attempt was applied, but its result is lost. Such an error includes a response header with
-     * the revision.
+     * The error for a command that the state machine rejected. If the rejection means that an
+     * earlier attempt was applied but its result is lost, the error also carries a response header
+     * with the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection, calls);
@@ -107,7 +107,7 @@ public record WriteSubmitter(
             UnaryOperator<Outcome> validate,
             BiFunction<Outcome, ReplicaPosition, T> response,
             BooleanSupplier isWanted) {
-        // Keep the request's memory charged until the command ends, even if the client leaves.
+        // The request counts in the memory budget until the write ends, even if the client left.
         Runnable releaseMemory = CallMeter.ofCall().retain();
         Deadline deadline = Context.current().getDeadline();
         var callback =

@@ -142,7 +142,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         propose(new MembershipChange.Readdress(addresses(request.getMembersList())), responses);
     }
 
-    /** Sets this group's write quorum. Unlike the membership, it is configured per group. */
+    /** Sets this group's write quorum. All groups share one membership, but not this setting. */
     @Override
     public void setWriteQuorum(
             SetWriteQuorumRequest request, StreamObserver<ChangeResponse> responses) {

@@ -55,7 +55,7 @@ final class ClusterSurvey {
         return new TreeSet<>(responses.keySet());
     }
 
-    /** The nodes that lag in one of their groups, and may have caught up by the next poll. */
+    /** The nodes that still lag in one of their groups. A later poll may find them caught up. */
     SortedSet<NodeId> lagging() {
         return where(
                 (_, response) ->
@@ -98,8 +98,8 @@ final class ClusterSurvey {
     }
 
     /**
-     * A ring's availability. Nodes of an older release do not report which rings they serve. Such a
-     * node is assumed to serve a ring that it has fully joined, unless the local replica has heard
+     * A ring's availability. A node of an older release does not report which rings it serves. It
+     * is assumed to serve this ring if it has fully joined the ring, unless {@code peers} says
      * otherwise. {@code peers} is the local replica's view of the other replicas; empty if this
      * node has no replica.
      */

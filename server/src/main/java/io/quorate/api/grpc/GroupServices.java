@@ -101,7 +101,7 @@ final class GroupServices implements GroupCalls {
                 new DigestsService(context));
         if (!group.id().isFirst()) return;
 
-        // Only the metadata group (group 1) serves users, roles and standby sites.
+        // Only the metadata group (group 1) gets the services below: users, roles, standby sites.
         Function<Member, Optional<Channel>> dial =
                 leader -> channels.channelTo(leader.id(), leader.address(), clusterId);
         var changes =

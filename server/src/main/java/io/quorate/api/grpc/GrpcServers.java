@@ -100,8 +100,8 @@ public final class GrpcServers {
     private static final int WINDOW_BYTES = 512 << 10;
 
     /**
-     * The limit on open calls on one client connection. HTTP/2 makes further calls wait.
-     * Connections between members have no limit, because all clients of a follower share one.
+     * The limit on open calls on one client connection. HTTP/2 makes further calls wait. Members'
+     * connections have no limit, because a follower forwards all its clients' calls over just one.
      */
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
@@ -284,8 +284,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Applies the limits for unauthenticated callers to Quorate's API. Only methods that are open
-     * to everyone need them. The other methods refuse such a caller before reading its request.
+     * Creates the limiter for unauthenticated callers of Quorate's API. It covers only the methods
+     * that are open to everyone. The others refuse such a caller before reading its request.
      */
     private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
         return new UnauthenticatedLimiter(

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  */
 final class KeyspacePlacement {
 
-    /** After deleting a keyspace, the response waits at most this long for the name to be free. */
+    /** How long the response to a keyspace deletion may wait for the name to become reusable. */
     private static final long NAME_RELEASE_SECONDS_MAX = 2;
 
     private final EventLoop loop;
@@ -196,8 +196,9 @@ final class KeyspacePlacement {
     }
 
     /**
-     * Called when this node stops serving the group. Sends the delayed responses to requests that
-     * deleted the group's keyspace. They were delayed until the keyspace's name could be reused.
+     * Called when this node stops serving the group. If the group's keyspace was deleted, its name
+     * can now be reused. So this method sends the responses to the delete requests, which were held
+     * back until now.
      */
     void ended() {
         end.complete(null);

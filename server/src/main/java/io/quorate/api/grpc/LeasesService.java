@@ -107,7 +107,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             streams.add(this);
         }
 
-        /** Fails the stream, but first waits for the response to a renewal already proposed. */
+        /** Fails the stream. If a renewal is already proposed, its response is sent first. */
         private void refuse(Failure why) {
             refusal = Optional.of(why);
             if (waiting.isPresent() || !isInFlight) end();

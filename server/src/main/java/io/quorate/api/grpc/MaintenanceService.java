@@ -63,7 +63,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** The interval between retries of snapshot reads that wait for the rate limiter. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** A snapshot and how many clients hold it. New clients get the same one until a write. */
+    /** A snapshot and how many clients hold it. New clients share it until the state changes. */
     private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {
 
         HeldSnapshot usedAt(long nowNanos) {

@@ -27,14 +27,15 @@ import java.util.Set;
 
 /**
  * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys.
- * The keyspace stops waiting for the replicas that do not respond. Only an operator may request
- * this recovery; a replica never starts it. Runs on the event loop.
+ * Recovery makes the keyspace give up on the replicas that do not respond. Only an operator may
+ * request it; a replica never starts it. Runs on the event loop.
  */
 record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
 
     /**
-     * Recovers the named quorum keyspace's replica set. First updates the keyspace directory with a
-     * linearizable read. Throws a gRPC error if the request is invalid or this node does not lead.
+     * Recovers a quorum keyspace's replica set. First refreshes this node's list of keyspaces with
+     * a linearizable read. Throws a gRPC error if the request is invalid or this node does not
+     * lead.
      */
     void recover(RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> call) {
         context.failures().requireFirstGroup();

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  * @param pool runs range reads; must not be the event loop
  * @param backups the rate limit shared by all clients that save snapshots
  * @param calls is notified of the calls that clients make
- * @param pausedNanos how long the input now being read may have waited while the event loop was
- *     paused
+ * @param pausedNanos how long the event loop has recently been paused, for example by garbage
+ *     collection. A request that is read now may have waited that long in its socket
  * @param refusal why this node refuses every request, if it does
  */
 public record ServiceContext(
@@ -36,7 +36,7 @@ public record ServiceContext(
         Supplier<Optional<Failure>> refusal,
         AccessControl access) {
 
-    /** Starts the service for backups of one group or ring. */
+    /** Creates the service that serves backups of one group or quorum keyspace. */
     MaintenanceService maintenance(
             MaintenanceService.HeaderSource headers,
             GrpcErrors failures,

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /** Lists and pauses cross-group transactions. Runs on the event loop. */
 final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
 
-    /** The longest pause of transactions, so that a crashed backup cannot block them for long. */
+    /** Caps a pause of transactions, in case the backup that asked for the pause crashes. */
     private static final long PAUSE_MILLIS_MAX = 30_000;
 
     private final GroupContext context;

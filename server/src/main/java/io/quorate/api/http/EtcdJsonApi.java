@@ -40,7 +40,7 @@ import java.util.regex.Pattern;
 /** etcd's API as JSON, as its gRPC gateway serves it. */
 final class EtcdJsonApi implements HttpApi {
 
-    /** The largest body, which fits the largest gRPC request in base64. */
+    /** The size limit of an HTTP body: enough for the largest gRPC request in base64. */
     private static final int BODY_BYTES_MAX = 3 << 20;
 
     /**

@@ -54,7 +54,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private ChannelHandlerContext context;
     private Optional<Future<?>> timer = Optional.empty();
 
-    /** The request whose body arrives now. */
+    /** The request whose body is being received. */
     private Optional<HttpRequest> reading = Optional.empty();
 
     private int bodyBytesMax;

@@ -15,7 +15,7 @@ final class GatewaySlots {
      */
     private static final int SLOT_BYTES = 24 << 10;
 
-    /** The slots may use the heap size divided by this. */
+    /** All slots together may use one third of the heap. */
     private static final int HEAP_DIVISOR = 3;
 
     private long free;

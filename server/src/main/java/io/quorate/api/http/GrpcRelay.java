@@ -102,7 +102,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         return server.writeAndFlush(frame.stream(stream));
     }
 
-    /** Resets the client's stream, but only after a complete response has been written. */
+    /** Resets the client's stream. If the trailers have arrived, waits until they are written. */
     private void reset(long errorCode) {
         trailers.orElseGet(client::newSucceededFuture)
                 .addListener(

@@ -17,7 +17,7 @@ interface HttpApi {
 
     record Call<Q, A extends Message>(LocalClient.Request<Q, A> request, Responder<A> responder) {}
 
-    /** Writes what a call returns. A failure ends the HTTP response. */
+    /** Writes a gRPC call's results as the HTTP response. If the call fails, the response ends. */
     interface Responder<A> {
 
         /**

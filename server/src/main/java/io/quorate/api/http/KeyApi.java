@@ -206,7 +206,7 @@ final class KeyApi implements HttpApi {
                     .ifPresentOrElse(
                             prefix -> range.setStart(prefix).setEnd(WireKeys.endOf(prefix)),
                             () -> query.key("end").ifPresent(range::setEnd));
-            // With a prefix, a start key skips earlier keys, so clients can get the next page.
+            // A start key may be combined with a prefix: clients use it to ask for the next page.
             Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
             query.key("start")
                     .filter(start -> order.compare(start, range.getStart()) > 0)

@@ -52,7 +52,8 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                                     .maxConcurrentStreams(STREAMS_MAX)
                                     .maxHeaderListSize(HEADER_BYTES_MAX))
                     .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX)
-                    // No limit on resets: a proxy sends all its clients' resets on one connection.
+                    // No RST_STREAM limit: a proxy resets all its clients' streams on one
+                    // connection.
                     .decoderEnforceMaxRstFramesPerWindow(0, 0)
                     .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();

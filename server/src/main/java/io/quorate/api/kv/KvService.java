@@ -54,7 +54,7 @@ public final class KvService extends KvGrpc.KvImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> responses) {
-        // The lambda validates the request, and builds a Command.Put of its key, value and lease.
+        // requests.put validates the request, and builds a Command.Put of its key, value and lease.
         write(request.getContext(), responses, keyspace -> requests.put(keyspace, request));
     }
 

@@ -40,7 +40,7 @@ final class MultiTxnParts {
     /** The parts, sorted by group, and within a group in request order. */
     private final List<Part> parts;
 
-    /** Takes one place for each part of the request. */
+    /** {@code places} gives the group and keyspace id of each part, in request order. */
     MultiTxnParts(MultiTxnRequest request, List<Place> places) {
         this.parts =
                 IntStream.range(0, places.size())
@@ -53,7 +53,7 @@ final class MultiTxnParts {
         return parts.getFirst().place().group();
     }
 
-    /** The name of a keyspace in the coordinating group. */
+    /** The name of the first part's keyspace, whose group coordinates the transaction. */
     String firstKeyspace() {
         return MultiTxns.keyspace(parts.getFirst().request());
     }

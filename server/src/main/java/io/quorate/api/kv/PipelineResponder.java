@@ -8,9 +8,9 @@ import io.quorate.v1.PipelineResult;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sends the results of pipelined operations that are answered together, and reports them to the
- * metrics. To read the clock only once, it reports only the latencies of the first read and the
- * first write, which have waited longest.
+ * Sends a batch of pipeline results, and reports the operations to the metrics. It reads the clock
+ * only once per batch. So it reports only two latencies: those of the first read and the first
+ * write, which have waited longest.
  */
 public final class PipelineResponder {
 

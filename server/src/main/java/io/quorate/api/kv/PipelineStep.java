@@ -36,7 +36,7 @@ abstract sealed class PipelineStep
         this.requestBytes = requestBytes;
     }
 
-    /** Authorizes an operation and makes its step. Each operation names its own keyspace. */
+    /** Authorizes an operation, and creates the step that runs it in the keyspace it names. */
     static PipelineStep of(PipelineStream stream, int bytes, PipelineOperation operation) {
         Access access = stream.permit.authorize(operation);
         if (access != Access.ALLOWED) return new Refused(stream, bytes, AccessErrors.of(access));
@@ -137,8 +137,8 @@ abstract sealed class PipelineStep
     }
 
     /**
-     * An operation whose keyspace this node does not know yet. Once the name is resolved, the real
-     * step replaces the lookup. All later operations wait until then.
+     * A placeholder for an operation whose keyspace this node does not know yet. It looks up the
+     * keyspace, and is then replaced by the operation's own step. Later operations wait until then.
      */
     static final class Lookup extends PipelineStep {
 

@@ -110,7 +110,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         requestBatch();
     }
 
-    /** Ends a stream that never began. */
+    /** Rejects a new stream with this error, before any of its requests is read. */
     void refuse(StatusRuntimeException why) {
         isClosed = true;
         call.onError(why);
@@ -239,7 +239,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return false;
     }
 
-    /** Pauses this stream until the response memory that other calls have used up is free again. */
+    /** Pauses this stream until the shared memory budget for responses has room again. */
     private void waitForCapacity() {
         if (isWaitingForCapacity) return;
         isWaitingForCapacity = true;
@@ -264,8 +264,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the replica is fresh enough for a get's consistency level. Gets that wait for
-     * memory read in request order, because a later read must not show an older state.
+     * Called when the replica is fresh enough for a get's consistency level. Gets that may have to
+     * wait for memory are executed in request order, so that a later get never sees an older state.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;
@@ -319,7 +319,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Whether a write that has begun is still allowed into the log. False once the stream is
+     * Whether a write in progress may still be appended to the log. False once the stream is
      * closed, or once an earlier operation has ended the stream.
      */
     boolean mayBeDone(PipelineStep write) {
@@ -372,7 +372,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         unchecked.clear();
         waiting.clear();
         held.clear();
-        // A started write stays in the memory budget until done: the replica still holds it.
+        // Keep unfinished writes charged to the memory budget: the replica still holds them.
         int kept =
                 started.stream()
                         .filter(step -> !step.isDone() && step instanceof PipelineWrite)

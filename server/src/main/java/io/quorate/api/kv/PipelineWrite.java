@@ -88,10 +88,10 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. The error tells the client not to retry,
-     * because later operations of the pipeline may already be done. The exception is a gap in the
-     * sequence numbers of a client whose exactly-once writes must apply in order. That rejection
-     * ends the stream instead.
+     * Reports a write that the state machine rejected. Normally the error tells the client not to
+     * retry, because later operations of the pipeline may already be done. But if the write skipped
+     * a sequence number, the stream ends instead. That happens only to a client whose exactly-once
+     * writes must apply in order.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

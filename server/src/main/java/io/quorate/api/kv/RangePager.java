@@ -58,13 +58,13 @@ final class RangePager {
     /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
     private final AtomicInteger scheduled = new AtomicInteger();
 
-    /** Fires if the client stalls. Cancel it early: a pending timer keeps the call in memory. */
+    /** Fires if the client stalls. Cancel it once unneeded, or it keeps the call in memory. */
     private CompletableFuture<Void> idleTimer = CompletableFuture.completedFuture(null);
 
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
-    /** The key where a new cursor starts: the first unsent key, or the range's start if sorting. */
+    /** Where a new cursor starts: the first unsent key; for a sorted read, the range start. */
     private Bytes next;
 
     private long left;
@@ -180,8 +180,9 @@ final class RangePager {
     }
 
     /**
-     * Frees memory while the client is not reading. Closes the cursor at once, and the view of the
-     * store after a long wait. A sorted range keeps its cursor until the view is closed.
+     * Frees memory while the client is not reading. Closes the cursor at once, unless the range is
+     * sorted. After a long wait, or if too many store views are open, closes both the cursor and
+     * the store view.
      */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;

@@ -49,8 +49,8 @@ final class LockCommands {
     }
 
     /**
-     * The create revision of the queue entry that {@link #enqueue} added or found. Empty if the
-     * entry's key is already taken by an ordinary key.
+     * The create revision of the queue entry that {@link #enqueue} added or found. Empty if the key
+     * exists but is no queue entry, because it is not attached to the lease in its name.
      */
     static OptionalLong enqueued(Outcome outcome) {
         if (txn(outcome).results().getLast() instanceof Outcome.Read read) {
@@ -94,18 +94,18 @@ final class LockCommands {
         long lease = LockQueue.lease(place.key()).orElse(0);
         if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // Check that the key is attached to the lease whose id is in the key's name. Otherwise it
-        // is an ordinary key that only looks like a queue entry, and lock permission must not allow
-        // changing it.
+        // A real queue entry is attached to the lease whose id is in its name, so check that. An
+        // ordinary key may have a name of the same form, and the permission to lock must not allow
+        // changing such a key.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
     }
 
     /**
-     * Checks the outcome of a proclaim, which changes an election leader's value. The leader's key
-     * may turn out to be an ordinary key instead of an election entry. The proclaim then fails with
-     * a "stale fencing token" error, as if the key were gone.
+     * Checks the outcome of a proclaim, which changes an election leader's value. If the leader's
+     * key is no longer attached to its lease, the key has left the election. The proclaim then
+     * fails with a "stale fencing token" error, as if the key had been deleted.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
 public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
 
     /**
-     * Removes an entry from a lock's queue, and responds. The function {@code response} builds the
-     * response from the header and from whether the entry existed.
+     * Removes an entry from a lock's queue, and responds to the client.
+     *
+     * @param response builds the response, given its header and whether the entry existed
      */
     <R> void dequeue(
             Fence place,

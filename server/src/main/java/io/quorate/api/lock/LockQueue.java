@@ -73,7 +73,7 @@ record LockQueue(int keyspace, Bytes name) {
         return KeySpan.ofRange(keyspace, start(), end());
     }
 
-    /** The key range of this lock's queue in the given keyspace. Used to check read permission. */
+    /** The key range of this lock's queue in keyspace {@code other}, to check read permission. */
     Keys keysIn(int other) {
         return new Keys.Range(other, start(), end());
     }
@@ -118,7 +118,7 @@ record LockQueue(int keyspace, Bytes name) {
                 && live.key().equals(key(lease.getAsLong()));
     }
 
-    /** Whether a lock waiter's key, NAME/LEASE, is still attached to the lease that it names. */
+    /** Whether a lock waiter's key is still attached to the lease whose id ends the key's name. */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }
@@ -150,7 +150,7 @@ record LockQueue(int keyspace, Bytes name) {
         return place.version().createRevision();
     }
 
-    /** Compares the create revisions of two entries. */
+    /** Decides which of two queue entries to prefer, given their create revisions. */
     private interface Preference {
         boolean isBetter(long one, long other);
     }

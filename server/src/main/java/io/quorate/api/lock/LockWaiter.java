@@ -60,8 +60,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private Optional<OneShotWatch> watch = Optional.empty();
 
     /**
-     * Throws a gRPC error if the request is invalid. {@code value} is stored under the key of the
-     * caller's entry in the lock's queue. If {@code value} is absent, an existing key is unchanged.
+     * Creates a waiter, or throws a gRPC error if the request is invalid. The waiter is stored as a
+     * key in the lock's queue, with {@code value}. Without a value, an existing key is unchanged.
      */
     LockWaiter(
             LockContext context,

@@ -38,7 +38,7 @@ final class PageWindow {
         admit();
     }
 
-    /** Records the size of the latest page of any range, as the estimate for the next. */
+    /** Records the size of a fetched page, to estimate the next page of any range read. */
     void onPage(long pageBytes) {
         latestPageBytes = pageBytes;
     }

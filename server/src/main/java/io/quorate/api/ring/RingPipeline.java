@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * A pipeline call to a quorum keyspace. It accepts exactly one batch, whose operations are served
- * independently, in any order. A second batch is not accepted: it would have to wait for the first,
- * and its writes could then take effect after their timeouts. Runs on the event loop.
+ * A pipeline call to a quorum keyspace. The call carries exactly one batch, whose operations are
+ * served independently, in any order. A second batch would have to wait for the first, so its
+ * writes might take effect after they had timed out. Runs on the event loop.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 

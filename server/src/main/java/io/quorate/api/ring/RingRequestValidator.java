@@ -133,8 +133,8 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
         RingSession session =
                 token.map(its -> RingSessionCodec.session(its.inRing(), guarantees))
                         .orElse(RingSession.NONE);
-        // The session token names a group that this node does not know yet. This quorum keyspace
-        // may have been deleted and recreated in that group, so refuse the request.
+        // Refuse the request if the session token names a group that this node does not know yet.
+        // The keyspace may have been deleted and recreated as that group, making this copy stale.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
             throw ApiError.BEHIND.notDone(
                     "the session has used a keyspace that this member does not know yet");

@@ -128,8 +128,8 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
                         .addAllReplicas(names(write.replicas()))
                         .addAllHints(names(write.hints()))
                         .addWrites(ring.ring().get().name(write.dot()));
-        // Omit the causal context for counters and sets: a delete that carried it would remove only
-        // part of the value.
+        // Omit the causal context for counters and sets. If a client passed that context to a
+        // delete, the delete would remove only part of the counter or set.
         if (!holdsDataType())
             receipt.setContext(Payloads.toWire(write.context())).setValues(write.siblings());
         return receipt.build();

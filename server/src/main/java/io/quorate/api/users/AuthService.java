@@ -50,7 +50,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private final Precondition canEnable;
     private final Supplier<ResponseHeader> header;
 
-    /** {@code header} comes from this node's replica of group 1, which may be stale. */
+    /**
+     * @param header supplies response headers from this node's possibly stale copy of group 1
+     */
     public AuthService(
             AccountChanges changes, Precondition canEnable, Supplier<ResponseHeader> header) {
         this.access = changes.access();

@@ -62,8 +62,8 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // Remember the file's inode from before the open. If the file was rotated while it was
-        // being opened, the next append sees a different inode and reopens the path.
+        // Keep the inode that was read before opening the file. If the file was rotated during the
+        // open, the next append sees a different inode and reopens the path.
         identity = before;
         return opened;
     }

@@ -11,8 +11,8 @@ final class Rate {
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The cap on the bucket's debt. The responses of a watch are charged but never delayed, so the
-     * debt could otherwise grow without end.
+     * The longest that the token bucket may need to refill. Watch responses take tokens even from
+     * an empty bucket, and are never delayed, so without this cap the debt could grow without end.
      */
     private static final long DEBT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 

@@ -19,8 +19,8 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
     }
 
     /**
-     * The largest request that counts as a lease renewal. A real renewal is never larger, unless it
-     * is padded with unknown fields. A larger request counts as an ordinary one.
+     * A lease renewal above this size counts toward the ordinary rate limit instead of the separate
+     * limit for renewals. Only a renewal that is padded with unknown fields can be that large.
      */
     private static final int RENEWAL_BYTES_MAX = 64;
 

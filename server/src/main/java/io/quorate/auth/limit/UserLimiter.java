@@ -60,7 +60,7 @@ public final class UserLimiter {
         return clock.getAsLong();
     }
 
-    /** Counts a connection against a user, from the user's first call on it until it closes. */
+    /** Counts the call's connection toward the user's limit, until that connection closes. */
     void connect(UserUsage user, ServerCall<?, ?> call, InetSocketAddress from) {
         if (!user.connected(from)) return;
         Runnable closed =

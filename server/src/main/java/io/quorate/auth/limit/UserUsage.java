@@ -29,7 +29,7 @@ final class UserUsage {
     private long requestBytes;
     private long responseBytes;
 
-    /** The budgets are the whole node's, in bytes. {@code limits} gives this user a percentage. */
+    /** Both budgets are node-wide, in bytes. {@code limits} sets this user's percentage. */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();

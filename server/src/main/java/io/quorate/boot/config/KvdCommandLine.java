@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * Reads the command line of {@code kvd}. The result is a checked configuration, or a text to print.
- * A flag overrides the environment, the environment the file, and the file the default.
+ * Precedence, highest first: flags, environment variables, the config file, defaults.
  */
 public final class KvdCommandLine {
 

@@ -12,8 +12,9 @@ final class NameSuggestions {
     private NameSuggestions() {}
 
     /**
-     * A hint for an error message, with the closest known name by edit distance. Empty if the
-     * distance is more than 1 and also more than a third of the known name's length.
+     * A "did you mean" hint with the known name that is closest by edit distance. Empty if that
+     * name is too different: one edit per three of its characters is allowed, and always at least
+     * one.
      */
     static String hint(String unknown, List<String> known) {
         if (unknown.length() > CHARACTERS_MAX) return "";

@@ -60,9 +60,9 @@ final class BackupRestorer {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestorer.class);
 
     /**
-     * A text that is hashed into a restored cluster's id. If two releases restore a backup
-     * differently, their nodes get different ids and reject each other. Change it whenever {@link
-     * KeyValueMachine#beginEpoch} changes behavior.
+     * A text that is hashed into a restored cluster's id. Change this text whenever {@link
+     * KeyValueMachine#beginEpoch} changes behavior. Nodes whose releases restore a backup
+     * differently then get different cluster ids, and reject each other.
      */
     private static final Bytes RESTORE_SEMANTICS =
             Bytes.utf8("revisions, ids and the secrets of rings begin anew");

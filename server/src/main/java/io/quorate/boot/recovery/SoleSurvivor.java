@@ -34,12 +34,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Recovers from the loss of a quorum by making one member the only member, like etcd's {@code
- * --force-new-cluster}. It keeps the whole log of each group, including entries that only the lost
- * members may have acknowledged, and continues with itself as the only member. The others count as
- * removed, so their ids cannot be used again. As after a promotion, a new epoch begins, and members
- * that come back are fenced. No majority decides this. It is for operators who know that the disks
- * of the others are permanently lost.
+ * Recovers from the loss of a quorum by making the surviving node the only member, like etcd's
+ * {@code --force-new-cluster}. The survivor keeps each group's whole log, even entries that may
+ * never have been committed. The other members count as removed, so their ids cannot be used again.
+ * As after the promotion of a standby site, a new epoch begins, and old members that come back are
+ * fenced. No majority approves this step, so the operator must be sure that the other members'
+ * disks are lost for good.
  */
 public final class SoleSurvivor {
 
@@ -186,9 +186,9 @@ public final class SoleSurvivor {
     }
 
     /**
-     * Whether a standby site was promoted to primary, and this node is not among the promoted
-     * members. If so, this node's recovery must not lock those members out, nor choose a higher
-     * epoch than theirs.
+     * Whether a standby site was promoted to primary without this node. If so, a sole-survivor
+     * recovery of this node must not lock out the promoted members, nor choose a higher epoch than
+     * theirs.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();

@@ -34,7 +34,7 @@ final class ChecksummedFile {
     sealed interface Content {
         record Missing() implements Content {}
 
-        /** There is a text, but its checksum is wrong. */
+        /** The file exists, but its checksum does not match its text. */
         record Corrupt(String text) implements Content {}
 
         /** The text without its checksum. */

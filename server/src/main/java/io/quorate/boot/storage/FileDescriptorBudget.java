@@ -24,7 +24,7 @@ public record FileDescriptorBudget(long limit) {
     /** The fewest descriptors that any consumer gets. With fewer, it could not work. */
     private static final int SHARE_MIN = 16;
 
-    /** New keyspaces are refused if the stores would need over half of all file descriptors. */
+    /** A new keyspace is refused if the stores would need over 1/2 of the file descriptors. */
     private static final int NEW_STORES_DIVISOR = 2;
 
     private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -56,7 +56,7 @@ public record FileDescriptorBudget(long limit) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** The most stores (one per group) that the file descriptors allow when creating a group. */
+    /** The most stores (one per group) up to which this node creates new groups. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
@@ -71,7 +71,7 @@ public record FileDescriptorBudget(long limit) {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);
     }
 
-    /** The most file descriptors for stores. If stores use them all, few remain for clients. */
+    /** The most file descriptors that stores may use. This leaves only a few for clients. */
     private long storeFilesMax() {
         return limit - RESERVED - httpConnections() - 4 * SHARE_MIN;
     }

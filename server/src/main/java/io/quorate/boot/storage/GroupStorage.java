@@ -107,7 +107,8 @@ public record GroupStorage<S>(
                 throws IOException, JournalCorruptException {
             var stores = new RocksStores(path, budgets.stores(), listener);
             FileStateDisk disk = FileStateDisk.open(path);
-            // Fsync the parent: the process that created this directory may have crashed first.
+            // This directory's creator may have crashed before it fsynced the parent, so do that
+            // now.
             if (!group.isFirst()) FileDisk.fsync(path.toAbsolutePath().getParent());
             StateDirectories directories = StateDirectories.open(disk, stores, kind);
             try (var guard = new CloseGuard(directories::close)) {

@@ -21,10 +21,10 @@ public record MemoryBudget(long heapLimit, long directLimit) {
 
     private static final long MIB = 1 << 20;
 
-    /** The usable part of the default 384 MiB heap. With less heap, budgets shrink to match. */
+    /** What the JVM can use of the default 384 MiB heap. A smaller heap scales budgets down. */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
-    /** The heap reserved for a node without groups or cache. Its measured use is 12 MiB. */
+    /** The heap reserved for the node itself, without groups or cache. Measured use: 12 MiB. */
     private static final long RUNTIME_BYTES = 16 * MIB;
 
     /** The heap budget for each group or ring. An idle group uses 120 KiB, a ring 40 KiB. */
@@ -111,7 +111,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return fullBytes * usable / (FULL_HEAP_BYTES - RUNTIME_BYTES);
     }
 
-    /** The heap usage with all budgets full. {@code groups} includes the metadata group. */
+    /** The heap used if all budgets are exhausted. {@code groups} includes the metadata group. */
     long heapBytes(int groups, int rings) {
         long caches =
                 latestCacheBytes() * 17L / 16 // with its index

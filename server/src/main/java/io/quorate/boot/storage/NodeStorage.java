@@ -49,8 +49,8 @@ public record NodeStorage(
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
     /**
-     * The most bytes in one journal write. With small segment files the limit is a quarter of a
-     * segment instead, which still fits any command.
+     * The most bytes in one journal write. If a quarter of a segment file is smaller than this,
+     * that quarter is the limit. Even then, any command fits in one write.
      */
     static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -146,9 +146,9 @@ public record NodeStorage(
     }
 
     /**
-     * Returns the file that ties the data directory to its journal. Writes the file if it is
-     * missing. A newly written file marks the directory as new if the node has never met a peer,
-     * and so has never voted.
+     * Returns the file that ties the data directory to its journal, and writes it if it is missing.
+     * When written, the file also records the directory's status. The status is "new" if the node
+     * has never met a peer and so has never voted, and "confirmed" otherwise.
      */
     private static JournalBinding bindJournal(
             Optional<JournalBinding> known, DataDirectory directory, Journal journal)

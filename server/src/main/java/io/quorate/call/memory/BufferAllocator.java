@@ -10,17 +10,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Allocates the buffers of a node's connections. HTTP/2 headers are dropped as soon as they are
- * written, so they use the heap, which is cheaper than Netty's pool. A limited number of small
- * messages use the heap too. All other messages use the pool, so that the {@link ResponseBudget}
- * counts them until they are sent to the client. Safe to share between threads.
+ * Allocates the buffers of a node's connections. Thread-safe. HTTP/2 headers are short-lived, so
+ * they go on the heap, which is cheaper than Netty's pool. A limited number of small messages go on
+ * the heap too. All other messages use the pool, so that the {@link ResponseBudget} counts them
+ * until they are sent to the client.
  */
 final class BufferAllocator extends PooledByteBufAllocator {
 
     /** How many small messages may be on the heap at once. */
     static final int HEAP_MESSAGES_MAX = 1024;
 
-    /** The largest buffer that is treated as an HTTP/2 frame header. */
+    /** Buffers up to this size are assumed to be HTTP/2 frame headers, and use the heap. */
     private static final int FRAME_HEADER_BYTES_MAX = 32;
 
     /**

@@ -44,7 +44,7 @@ public record CallMemory(
     /** The request memory budget of unauthenticated callers is the normal one divided by this. */
     private static final int UNAUTHENTICATED_BYTES_DIVISOR = 8;
 
-    /** The heap size divided by this number is the limit on open calls. */
+    /** Heap bytes per open call: the limit on open calls is the heap size divided by this. */
     private static final int BYTES_PER_CALL = 8 << 10;
 
     /**

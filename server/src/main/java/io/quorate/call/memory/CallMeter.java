@@ -29,8 +29,8 @@ public final class CallMeter extends ServerStreamTracer {
                     new CallMeter(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
 
     /**
-     * If parsing a request takes at most this much extra memory, it is not charged. The limit on
-     * open calls already allows for that much per call.
+     * Parsing a request may take this much extra memory without counting toward the memory budget.
+     * The limit on open calls already sets aside that much for each call.
      */
     private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
 
@@ -105,8 +105,8 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * Charges this call to the budgets for unauthenticated callers if {@code is} is true, and to
-     * the normal budget otherwise. Call on the event loop.
+     * Sets whether this call's caller is unauthenticated. Such calls are charged to separate memory
+     * budgets instead of the normal one. Call on the event loop.
      */
     public void setUnauthenticated(boolean is) {
         if (is == isUnauthenticated || isClosed) return;

@@ -44,7 +44,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
         this.budget = budget;
     }
 
-    /** Checks the buffers after socket reads. A timer instead would keep waking an idle node. */
+    /** Checks the buffers after socket reads, since a timer would keep waking an idle node. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.fireChannelReadComplete();

@@ -144,9 +144,9 @@ public final class MemoryLimiter implements ServerInterceptor {
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            // Release the memory now only if the call has a single request. A stream's memory is
-            // still in use: gRPC holds a partly received request until it has sent all responses
-            // and the final status.
+            // Release the memory now only if the call has a single request. On a stream, gRPC may
+            // still hold a partly received request. gRPC frees that request only after sending all
+            // responses and the final status.
             if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;

@@ -2,7 +2,7 @@ package io.quorate.call.memory;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts the long reads of all groups: open views and open sorted ranges. Thread-safe. */
+/** Counts this node's open store snapshots and open sorted range reads. Thread-safe. */
 public record OpenReads(AtomicInteger views, AtomicInteger sorts) {
 
     public OpenReads() {

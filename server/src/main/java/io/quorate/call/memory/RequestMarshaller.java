@@ -25,8 +25,8 @@ import java.util.List;
 public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
 
     /**
-     * The size up to which the request of a single-request call is parsed without estimating its
-     * memory. The limit on open calls already reserves enough memory for so small a request.
+     * A request of at most this size is parsed without a memory estimate, unless the client streams
+     * its requests. The memory reserved for each open call already covers one such small request.
      */
     private static final int UNSCANNED_BYTES_MAX = 64;
 

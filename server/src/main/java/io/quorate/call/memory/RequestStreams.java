@@ -28,8 +28,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * Registers a client stream. gRPC calls this while reading the stream's headers, so the stream
-     * is the newest on its connection.
+     * Registers a client-streaming call with its HTTP/2 stream. That is the connection's newest
+     * stream, because gRPC calls this method while it is still reading the stream's headers.
      */
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -57,8 +57,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * The bytes of a partly received request on a stream that was refused for overload; 0 for any
-     * other stream. gRPC keeps a partial request in memory until the rest arrives.
+     * If a stream was refused for overload, the bytes of its partly received request; otherwise 0.
+     * These bytes still take memory, because gRPC keeps a partial request until the rest arrives.
      */
     long refusedBytes(OpenStream stream) {
         StreamListener<?> requests = open.get(stream);

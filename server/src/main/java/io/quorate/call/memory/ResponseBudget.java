@@ -18,15 +18,15 @@ public final class ResponseBudget {
     /** A response up to this size is sent even when the memory budget for responses is used up. */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
-    /** The response size assumed for each waiting task: a page of a range, or a large value. */
+    /** The assumed size of each queued task's response: about one range page or one large value. */
     private static final int EXPECTED_RESPONSE_BYTES = 1 << 20;
 
     /** The least time between two checks of the buffers. */
     private static final long CHECK_NANOS_MIN = 500_000;
 
     /**
-     * The connections' buffers count as under pressure above this multiple of the budget. Responses
-     * alone cannot fill them that far; only incoming requests that are still unread can.
+     * Memory is under pressure when the connections' buffers exceed the response budget by this
+     * factor. Responses alone cannot reach that level; it takes unread incoming requests too.
      */
     private static final double PRESSURE_FACTOR = 1.25;
 
@@ -76,7 +76,7 @@ public final class ResponseBudget {
         return pending.get() + inBuffers.getAsLong();
     }
 
-    /** Whether connection buffers are well over budget. Unread requests can cause that. */
+    /** Whether connection buffers are well over budget, as when incoming requests pile up. */
     boolean isUnderPressure() {
         return inBuffers.getAsLong() > PRESSURE_FACTOR * bytesMax;
     }

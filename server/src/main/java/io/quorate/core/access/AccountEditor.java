@@ -30,7 +30,7 @@ public final class AccountEditor {
     /** The size limit of all encoded users and roles. One log entry copies them to each group. */
     public static final int BYTES_MAX = 512 << 10;
 
-    /** Limits on roles and grants, because authorization checks all of a user's grants. */
+    /** Roles and grants are limited because authorization checks every grant of a user. */
     public static final int ROLES_PER_USER_MAX = 16;
 
     public static final int GRANTS_PER_ROLE_MAX = 128;
@@ -86,8 +86,9 @@ public final class AccountEditor {
     }
 
     /**
-     * Whether a change is exempt from the accounts' size limit. Enabling authentication, signing
-     * out and adding a signing key must always be possible, and add a bounded total of bytes.
+     * Whether a change is exempt from the size limit on users and roles. Enabling authentication,
+     * signing out and adding a signing key must always be possible. Exempting them is safe, because
+     * together they can add only a bounded number of bytes.
      */
     private static boolean alwaysFits(AccountChange change) {
         return change.enables()
@@ -149,8 +150,8 @@ public final class AccountEditor {
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        // Take the root role away from the anonymous user. It may be left over from an etcd
-        // client's unfinished setup of users, during which anonymous callers have that role.
+        // While an etcd client is setting up users, the anonymous user has the root role. If that
+        // setup was never finished, the role is still there, so remove it.
         anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
         users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));

@@ -36,7 +36,7 @@ public record Accounts(
     public static final Accounts NONE =
             new Accounts(0, false, 0, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), List.of());
 
-    /** How many user ids a restore skips, as they may have been assigned after the backup. */
+    /** How many user ids a restore skips, to avoid reusing ids assigned after the backup. */
     private static final long RESTORE_JUMP = 1_000_000;
 
     /** Checks a caller for the required permissions. Allows all if authentication is off. */
@@ -62,7 +62,7 @@ public record Accounts(
         return isEnabled && owner(Caller.ANONYMOUS).isRoot();
     }
 
-    /** The identity that decides which leases and exactly-once clients a caller owns and sees. */
+    /** The caller as an owner. This decides which leases and client sessions it owns and sees. */
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;
         return Owner.of(caller, privileges(caller));

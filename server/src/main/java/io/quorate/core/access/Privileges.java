@@ -14,7 +14,7 @@ public final class Privileges {
     /** Up to this many grants, a linear scan checks one key faster than an index does. */
     private static final int SCANNED_GRANTS_MAX = 16;
 
-    /** The most cached {@link GrantedKeys}: enough for read, write and lock in two keyspaces. */
+    /** How many {@link GrantedKeys} are cached: enough for read, write and lock in 2 keyspaces. */
     private static final int INDEXES_MAX = 6;
 
     private final User user;
@@ -55,7 +55,7 @@ public final class Privileges {
         return user.caller().isAnonymous() ? Access.UNAUTHENTICATED : Access.DENIED;
     }
 
-    /** Whether the user has a permission. For a permission on keys, any range is enough. */
+    /** Whether the user has this permission. A grant on any key range counts, however small. */
     public boolean has(Right right) {
         return hasGrant(grant -> grant.right().includes(right));
     }

@@ -4,7 +4,7 @@ package io.quorate.core.access;
 public enum Right {
     READ,
     WRITE,
-    /** Use the locks and elections named in the key range, and their fencing tokens. */
+    /** Use the locks and elections whose names are in the key range, and their fencing tokens. */
     LOCK,
     /** Create and use the user's own leases. */
     LEASE,

@@ -21,7 +21,7 @@ public final class ContextSigner {
     private static final int TAG_BYTES = 16;
     private static final int BLOCK_BYTES = 64;
 
-    /** HMAC's hash states after hashing the secret. Reusing them halves the cost (RFC 2104, 4). */
+    /** HMAC's two hash states, precomputed from the secret to halve the cost (RFC 2104, 4). */
     private final MessageDigest inner;
 
     private final MessageDigest outer;

@@ -26,14 +26,17 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this range ends at the last write id of an incarnation (restart number). */
+        /**
+         * Whether this range ends at the highest possible write id of an incarnation: one run of a
+         * replica, between two restarts.
+         */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
         /**
-         * The tail of this range: the write ids that share their replica and incarnation (restart
-         * number) with the range's last id.
+         * The last part of this range of write ids: the ids that the same replica issued since the
+         * same restart (incarnation) as the range's last id.
          */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
@@ -217,9 +220,9 @@ public final class DotSet {
     }
 
     /**
-     * Moves each range's start to the first write id of an incarnation (one run of a replica's
-     * process). It adds {@code ahead} to the start, and then rounds down. So 0 rounds down, and
-     * {@code Dot.PER_INCARNATION - 1} rounds up.
+     * Rounds each range's start to the first write id of an incarnation (one run of a replica's
+     * process). Pass 0 as {@code ahead} to round down, or {@code Dot.PER_INCARNATION - 1} to round
+     * up.
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

@@ -36,8 +36,9 @@ public record Ring(
     public static final int SECRET_BYTES = 16;
 
     /**
-     * How much a restore from backup adds to the ring's version. Membership changes can never add
-     * this much. So the restored ring is newer than any version that a member may still know.
+     * How much a restore from backup adds to the ring's version. It exceeds what all membership
+     * changes in a ring's lifetime can add. So the restored ring is newer than any version that a
+     * member may still know.
      */
     private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
@@ -85,7 +86,7 @@ public record Ring(
         }
     }
 
-    /** Creates a ring whose N, R, W and placement no operator has ever changed. */
+    /** Creates a ring that still has its original N, R, W and placement. */
     public Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
@@ -121,9 +122,10 @@ public record Ring(
     }
 
     /**
-     * The ring after a change; an equal ring if the change has no effect.
+     * Applies a change to this ring (replica set). Returns an equal ring if nothing changes.
      *
-     * @param members the cluster's voters as of the change's entry in the directory's log
+     * @param members the cluster's voters at the point in the metadata group's log where the change
+     *     is applied
      */
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return switch (change) {
@@ -138,8 +140,8 @@ public record Ring(
     }
 
     /**
-     * Whether a change would modify this ring. Zones are ignored: they affect which nodes become
-     * replicas, but not whether anything changes.
+     * Whether a change would modify this ring. The check needs no zones: they only decide which
+     * nodes the change would pick as replicas.
      */
     public boolean isChangedBy(RingChange change, Collection<NodeId> members) {
         return !after(change, members, Zones.NONE).equals(this);
@@ -212,8 +214,8 @@ public record Ring(
     }
 
     /**
-     * Derives a new signing secret by adding a number to this ring's secret. The secret's first 8
-     * bytes are left unchanged, because they are also the random seed for replica placement.
+     * Derives a new signing secret by adding a number to bytes 8 to 15 of this ring's secret. Bytes
+     * 0 to 7 must not change, because they are also the random seed for replica placement.
      */
     private Bytes secretPlus(long number) {
         byte[] other = secret.toArray();
@@ -255,9 +257,9 @@ public record Ring(
     }
 
     /**
-     * How many replicas must be up to guarantee both the read and the write quorum. A replica that
-     * is being added or retired counts toward W but not toward R. So the result is W, or R plus the
-     * number of such replicas, whichever is larger.
+     * How many replicas must be up to guarantee both the read and the write quorum. Some replicas
+     * take writes but no reads, because they are being added or retired. If there are k of these, R
+     * + k replicas must be up to be sure of R readers. So the result is max(W, R + k).
      */
     public int replicasNeeded() {
         return Math.max(settings.r() + replicas().size() - readers().size(), settings.w());
@@ -299,7 +301,7 @@ public record Ring(
                         : settings.equals(earlier.settings));
     }
 
-    /** The index of the node's replica slot; empty if it is neither a replica nor leaving. */
+    /** The node's position in the ring; empty unless it is a current or leaving replica. */
     public OptionalInt seatOf(NodeId node) {
         for (int index = seats.size() - 1; index >= 0; index--) {
             Seat seat = seats.get(index);

@@ -16,9 +16,10 @@ public sealed interface RingChange {
     record Left(int seat) implements RingChange {}
 
     /**
-     * Makes the keyspace directory adopt a newer version of a ring's configuration from one of its
-     * replicas. This is needed after recovery from a lost majority: the surviving node may have
-     * learned that version from its peers before its copy of the directory had it.
+     * Updates a ring's configuration in the keyspace directory to a newer version that a replica
+     * has. This is needed after recovery from a lost majority. The surviving node may have learned
+     * the newer version from its peers, while its own copy of the directory still had the older
+     * one.
      */
     record Adopt(Ring later) implements RingChange {}
 

@@ -18,8 +18,8 @@ public final class RingCodec {
     private static final int ADVANCE = 5;
 
     /**
-     * A marker that starts the encoding of a ring (replica set) whose quorums or replicas were ever
-     * changed. Any other ring's encoding starts with its replica count, which is never 0.
+     * The first value in the encoding of a ring (replica set) whose quorums or replicas were ever
+     * changed. An unchanged ring starts with its replica count instead, which is never 0.
      */
     private static final int ALTERED = 0;
 

@@ -7,8 +7,8 @@ package io.quorate.core.causal;
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 
     /**
-     * The largest replication factor N. With more replicas, a row with one value from each might
-     * not fit in a message.
+     * The largest replication factor N. Each replica may add a concurrent value to a key. With more
+     * replicas, those values together might not fit in one message.
      */
     public static final int COPIES_MAX = 5;
 
@@ -56,7 +56,7 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
         return new RingSettings(otherCopies, otherR, otherW, conflict);
     }
 
-    /** Whether this read quorum always overlaps the write quorum of {@code writer}. */
+    /** Whether R of these settings and W of {@code writer} always overlap: R + W exceeds N. */
     public boolean readsMeetWritesOf(RingSettings writer) {
         return r + writer.w > copies;
     }

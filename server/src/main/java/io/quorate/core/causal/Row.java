@@ -10,8 +10,8 @@ import java.util.function.Predicate;
  * 2015.
  *
  * @param siblings the concurrent versions, ascending by write id (dot)
- * @param context the ids of the writes that this row reflects. Any of them that wrote this key and
- *     is not among the siblings was overwritten
+ * @param context the ids of the writes that this row has seen. If a write to this key is in the
+ *     context but not among the siblings, it has been overwritten
  */
 public record Row(List<Sibling> siblings, DotSet context) {
 

@@ -26,14 +26,14 @@ import java.util.stream.Stream;
 public final class ClockOffsets {
 
     /**
-     * The tolerated offset from the median of all members' clocks. A member whose clock is
-     * certainly further off uses that median instead.
+     * How far a member's clock may be from the median of all members' clocks. If a member is
+     * certain that its clock is further off, it uses the median as its time.
      */
     public static final long TOLERANCE_MICROS = 250_000;
 
     private static final int SAMPLES_MAX = 8;
 
-    /** Detecting a wrong clock takes this many clocks. Of two, nobody can tell which is wrong. */
+    /** The fewest clocks needed to identify a wrong one. If two disagree, either may be wrong. */
     private static final int CLOCKS_MIN = 3;
 
     /** Clocks are assumed to drift by at most 1 part in 1,000, which is twice NTP's slew limit. */
@@ -60,8 +60,8 @@ public final class ClockOffsets {
     private final Set<NodeId> learners = new TreeSet<>();
 
     /**
-     * Sets the learners. A learner may be down, so it counts toward the median of the clocks only
-     * once its clock has been sampled.
+     * Sets the learners. The median of the clocks always counts the voters, but counts a learner
+     * only once its clock has been sampled, because the learner may be down.
      */
     public void setLearners(Collection<NodeId> ids) {
         learners.clear();

@@ -1,15 +1,16 @@
 package io.quorate.core.clock;
 
 /**
- * One member's view of the time at one moment, in milliseconds since 1970.
+ * One member's view of the time at one moment, in milliseconds since 1970. The member estimates the
+ * median of all members' clocks as an interval.
  *
  * @param wallMillis the member's own clock
- * @param correctedMillis the member's clock or, if that is certainly wrong, the median of all
- *     members' clocks; may go backward
+ * @param correctedMillis the member's clock or, if that clock is certainly wrong, the median; may
+ *     go backward
  * @param earliestMillis a lower bound: a time that a majority of the clocks have certainly reached;
  *     0 if unknown
- * @param latestMillis an upper bound: normally {@code correctedMillis}. The median of the clocks is
- *     known only as a range. If that range ends much later, its end is used instead
+ * @param latestMillis an upper bound: {@code correctedMillis}, or the end of the median's interval
+ *     if that is much later
  */
 public record ClockReading(
         long wallMillis, long correctedMillis, long earliestMillis, long latestMillis) {

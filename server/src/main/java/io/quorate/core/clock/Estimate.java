@@ -11,7 +11,7 @@ public record Estimate(long low, long high) {
         return low + (high - low) / 2;
     }
 
-    /** How far the true value may be from the middle. */
+    /** The largest possible distance between the true value and the midpoint of the bounds. */
     public long error() {
         return high - middle();
     }

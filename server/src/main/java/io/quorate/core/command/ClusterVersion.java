@@ -72,9 +72,9 @@ public final class ClusterVersion {
         OF_VERSION_1,
 
         /**
-         * The rules since cluster version 2. If a change ends one lease and creates another, the
-         * ended one does not count toward the lease limit. A generated lease id never collides with
-         * an existing one. The bytes that a command may read or remove are limited.
+         * The rules since cluster version 2. If one command ends a lease and creates another, the
+         * ended lease does not count toward the lease limit. A generated lease id never collides
+         * with an existing one. A command may read or remove only a limited number of bytes.
          */
         OF_VERSION_2,
         /**

@@ -90,9 +90,8 @@ public sealed interface Command {
     record MultiTxn(List<TxnPart> parts) implements Write {
 
         /**
-         * The groups in which this transaction writes, except the group of {@code part}. Empty if
-         * {@code part} only reads. Used to check that a backup has either all of the transaction's
-         * writes or none.
+         * The other groups in which this transaction writes, if {@code part} writes too; otherwise
+         * empty. Used to check that a backup has either all of the transaction's writes or none.
          */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
@@ -149,7 +148,7 @@ public sealed interface Command {
 
     /** The order in which a registered client's writes take effect. */
     enum Order {
-        /** In the order of their sequence numbers, without gaps. */
+        /** Writes take effect in the order of their sequence numbers, and none is skipped. */
         BY_SEQUENCE,
         /** Writes take effect in the order in which they reach the log. */
         ANY
@@ -245,8 +244,8 @@ public sealed interface Command {
     record RaiseVersion(int version) implements Internal {}
 
     /**
-     * Compares the state hashes that the members reported for an earlier log entry. Each member
-     * also takes its hash for the next comparison when it applies this command.
+     * Compares the state hashes that the members reported for an earlier log entry. When a member
+     * applies this command, it also records its current state hash for the next comparison.
      */
     record CompareDigests(DigestReports reports) implements Internal {}
 

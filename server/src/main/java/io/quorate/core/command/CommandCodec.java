@@ -88,7 +88,7 @@ public final class CommandCodec {
      */
     private static final int TIMED = 1;
 
-    /** Flags a command that a member built for a user, to add, change or remove a lock entry. */
+    /** Marks a command that edits a lock's queue. A member built it on behalf of a user. */
     private static final int FOR_LOCK = 2;
 
     /** The flag that marks a user's command as a bulk delete. */
@@ -164,8 +164,8 @@ public final class CommandCodec {
 
     /**
      * Encodes a command together with its user. Always sets the flag that tells replicas to apply
-     * the command by the rules of cluster version 2. Any cluster that has users is past that
-     * version.
+     * the command by the rules of cluster version 2. That is safe, because users exist only in
+     * later cluster versions.
      */
     private static void write(RowWriter to, Command.By by) {
         Bytes command = encode(by.command());

@@ -25,15 +25,15 @@ public sealed interface DigestVerdict {
 
     /**
      * The members' states differ, and no majority has the same state, so nobody can tell which is
-     * right. The divergence may date back to the last check in which all members sent a digest.
+     * right. They may have diverged at any time since the last check to which all sent a digest.
      */
     record Diverged() implements DigestVerdict {}
 
     /**
-     * Whether changing the voters from {@code now} to {@code next} is safe, given which are
-     * corrupt. A corrupt state is repaired by copying a majority's, so most of the new voters must
-     * be intact. A change that removes only corrupt voters is allowed too. If the states have
-     * diverged, nobody can tell which are corrupt, and every change is allowed.
+     * Whether this verdict allows changing the voters from {@code now} to {@code next}. A corrupt
+     * voter is repaired by copying the majority's state, so most voters in {@code next} must be
+     * intact. A change that removes only corrupt voters is allowed too. If the states have
+     * diverged, nobody can tell which voters are corrupt, so every change is allowed.
      */
     default boolean allows(Set<NodeId> now, Set<NodeId> next) {
         return switch (this) {
@@ -97,8 +97,8 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Whether a majority of voters report the same digest. A voter that found corrupt rows counts
-     * too. For that voter, this uses the digest that it computed while applying entries.
+     * Whether a majority of voters report the same digest. A voter that found corrupt rows is
+     * counted too, with the digest that it computed while applying log entries.
      */
     private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()

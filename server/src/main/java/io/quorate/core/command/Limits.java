@@ -57,7 +57,7 @@ public final class Limits {
     /** How many groups a transaction may have parts in. */
     public static final int TXN_GROUPS_MAX = 16;
 
-    /** The most keys a log entry's ranges may read. Changing this would make replicas diverge. */
+    /** The most keys one log entry may read in ranges. Changing it would make replicas diverge. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
@@ -86,8 +86,8 @@ public final class Limits {
     public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
 
     /**
-     * How many keys a bulk delete may remove. It blocks later entries, including lease renewals, so
-     * it must end within a few seconds. Changing the limit would make replicas diverge.
+     * How many keys a bulk delete may remove. The delete blocks later log entries, including lease
+     * renewals, so it must end within seconds. Changing the limit would make replicas diverge.
      */
     public static final int BULK_KEYS_MAX = 200_000;
 
@@ -125,27 +125,27 @@ public final class Limits {
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
-     * The highest revision that {@code SkipRevisions} may jump to. A restore or failover raises the
-     * revision by more than this limit. So no revision is reused, even if the restored backup is
-     * older than such a jump. Changing the limit would make replicas diverge.
+     * The highest revision that {@code SkipRevisions} may skip to. A restore or failover adds more
+     * than this limit to the revision. So even restoring a backup from before a skip reuses no
+     * revision. Changing the limit would make replicas diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     /**
-     * How many keyspaces there may be. Each takes about 200 bytes of memory. Changing the limit
-     * would make replicas diverge.
+     * The most keyspaces in a cluster. Each takes about 200 bytes of memory. Do not change this
+     * limit: replicas with different limits would diverge.
      */
     public static final int KEYSPACES_MAX = 10_000;
 
     /**
-     * How many keys of a deleted keyspace one entry removes: few enough that writes continue
-     * meanwhile. Changing it would make replicas diverge.
+     * How many keys of a deleted keyspace one log entry removes. The limit is low, so that other
+     * writes are not held up. Changing the limit would make replicas diverge.
      */
     public static final int REMOVED_KEYS_MAX = 1_000;
 
     /**
-     * The most leases and attached keys that expire when one log entry is applied. Expiring this
-     * many takes some tens of milliseconds. Changing the limit would make replicas diverge.
+     * The most leases and attached keys that one log entry may expire. Expiring this many takes
+     * tens of milliseconds. Do not change the limit: replicas with different limits would diverge.
      */
     public static final int EXPIRED_KEYS_MAX = 2_000;
 

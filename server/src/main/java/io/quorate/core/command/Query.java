@@ -11,7 +11,7 @@ public record Query(
         Keys keys, long limit, Content content, Selection.Filter filter, Selection.Order order)
         implements Operation {
 
-    /** The content of the response for each key. */
+    /** What the response contains. */
     public enum Content {
         /** Keys with their metadata and values. */
         VALUES,

@@ -82,8 +82,8 @@ public sealed interface Rejection {
     record TooManyClients(int max) implements Rejection {}
 
     /**
-     * A rejection about users or permissions. Normally it is not cached, so a retry is checked
-     * again. The exception is a rejection that a participant in two-phase commit gave as its vote.
+     * A rejection about users or permissions. It is not cached for retries, so a retry is checked
+     * again. It is cached only if it is a participant's vote in two-phase commit.
      */
     sealed interface OfUsers extends Rejection {}
 
@@ -92,6 +92,6 @@ public sealed interface Rejection {
     /** The change already took effect, but its user is no longer authorized to see the response. */
     record ResponseWithheld() implements OfUsers {}
 
-    /** A change of users or roles conflicts with the existing ones. */
+    /** A change was refused because it conflicts with the existing users or roles. */
     record AccountsUnchanged(AccountRefusal why) implements OfUsers {}
 }

@@ -54,15 +54,15 @@ public final class RequiredPermissions {
         };
     }
 
-    /** Whether the caller counts as signed in. An anonymous caller with any permission counts. */
+    /** Whether the caller is signed in, or is anonymous but has at least one permission. */
     public static boolean isSignedIn(Privileges of) {
         return !of.user().caller().isAnonymous() || of.hasAnyRight();
     }
 
     /**
-     * Whether members may propose this kind of command themselves, without a user. Other kinds of
-     * commands may also lack a user, if a member accepted them before it learned that
-     * authentication was enabled. Those commands run as the anonymous user.
+     * Whether a member may propose this kind of command on its own behalf, with no user. A command
+     * of any other kind runs as the anonymous user if it names no user. That happens when a member
+     * accepted the command before learning that authentication was enabled.
      */
     public static boolean isOfMembers(Command command) {
         return switch (command) {

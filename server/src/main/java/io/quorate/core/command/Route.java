@@ -25,9 +25,9 @@ public sealed interface Route {
         private static final int KIND = 1;
 
         /**
-         * The initial members with which a node starts this group. They are the group's {@code
-         * founders} or, if it has none, the cluster's initial members as the node knows them
-         * ({@code ofCluster}). Empty if the node is not among them, and so must wait to be added.
+         * The membership with which {@code node} starts this group: the group's {@code founders}. A
+         * group without founders uses {@code ofCluster}, the cluster's initial members. The result
+         * is empty if the node is not in that membership; the node must then wait to be added.
          */
         public Members firstMembers(NodeId node, Members ofCluster) {
             Members first = founders.isEmpty() ? ofCluster : founders;

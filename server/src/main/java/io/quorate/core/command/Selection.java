@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
  * Selects and orders the keys of a range.
  *
  * @param filter selects keys by their revisions
- * @param limit the greatest number of keys; a sort need not keep more
- * @param retained which parts of a key a sort keeps
- * @param isWanted polled, so that a long search ends when no caller waits any more
+ * @param limit the most keys to return, and so the most that sorting must keep in memory
+ * @param retained which parts of each key-value pair are kept while sorting
+ * @param isWanted whether a caller still waits for the result; a long search stops once it is false
  */
 public record Selection(
         Filter filter, Order order, long limit, Retained retained, BooleanSupplier isWanted) {

@@ -5,8 +5,8 @@ import io.quorate.core.engine.GroupId;
 import java.util.stream.Stream;
 
 /**
- * The operations of a two-phase commit in one group. They have no failure branch, no nested
- * transaction, and no put with a lease or a time to live.
+ * One group's part of a cross-group transaction (two-phase commit). The part has no failure branch,
+ * no nested transaction, and no put with a lease or a time to live.
  */
 public record TxnPart(GroupId group, Command.Txn txn) {
 

@@ -122,8 +122,8 @@ public record Directory(
     }
 
     /**
-     * A copy of this directory with the given sites. Returns it unchanged unless the version of
-     * {@code next} is exactly one higher than that of the current sites.
+     * A copy of this directory with the sites {@code next}. Their version must be the current
+     * sites' version plus one; otherwise this directory is returned unchanged.
      */
     public Directory withSites(Sites next) {
         return next.version() == sites.version() + 1
@@ -132,9 +132,8 @@ public record Directory(
     }
 
     /**
-     * The epoch in which a group was created. An epoch is a number that rises at each restore or
-     * disaster failover. A member that joins later must start its replica of the group in the
-     * returned epoch.
+     * The epoch in which a group was created. A member that joins the group later must start its
+     * replica in this epoch. An epoch is a number that rises at each restore or disaster failover.
      *
      * @param epoch the metadata group's epoch when this directory was read
      */

@@ -25,8 +25,9 @@ import java.util.TreeSet;
  * Where one keyspace lives.
  *
  * @param group the group's number in the journal, in messages and in requests; never reused
- * @param keyspace the keyspace's settings. For a ring, they include the current limits. For a
- *     consensus group, they are as at creation: only that group knows the current limits and size
+ * @param keyspace the keyspace's settings. A quorum keyspace has its current limits here. A
+ *     consensus keyspace has its settings as at creation; only its group knows the current limits
+ *     and size
  */
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
@@ -63,8 +64,8 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     }
 
     /**
-     * A target replica set that replaces the replicas on nodes demoted to learners. Empty if there
-     * are no such replicas, or they cannot be replaced now.
+     * Plans to move this keyspace's replicas off nodes that were demoted to learners, and returns
+     * the new replica set. Empty if no replica is on a learner, or if none can be moved now.
      */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))

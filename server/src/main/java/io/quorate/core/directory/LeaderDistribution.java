@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.ToIntFunction;
 
-/** Balances leaders, so that the voters' numbers of led groups differ by at most one. */
+/** Spreads leadership evenly: a voter leads at most one group more than any other voter. */
 public final class LeaderDistribution {
 
     /** One node should transfer the leadership of a group to another. */
@@ -19,7 +19,7 @@ public final class LeaderDistribution {
 
     /**
      * The next leadership transfer, given the live voters and each group's leader; empty if leaders
-     * are spread evenly. Nodes with the same input pick the same transfer, so only one node acts.
+     * are spread evenly. Nodes with the same input agree on which node hands over a leadership.
      */
     public static Optional<Move> next(SortedSet<NodeId> voters, List<NodeId> leaders) {
         if (voters.isEmpty()) return Optional.empty();

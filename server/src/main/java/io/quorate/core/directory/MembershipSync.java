@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  * takes only steps that the cluster never reverses: it adds a node, or removes a node that the list
  * marks as removed. A node that is merely absent from the list stays.
  *
- * <p>Only a switchover (a planned move of the votes to another site) demotes voters. The group logs
- * the number of each switchover, and ignores the voters of a list that predates the last one. A
- * stale list may bring back a node's old address. That is harmless, because connections use the
- * addresses in group 1.
+ * <p>Only a switchover (a planned move of the votes to another site) demotes voters. Switchovers
+ * are numbered, and the group logs each number. It takes no voters from a copy of the list that is
+ * older than its last switchover. A stale copy may still bring back a node's old address. That is
+ * harmless, because connections use the addresses stored in group 1.
  */
 public final class MembershipSync {
 

@@ -46,10 +46,11 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
 
     /**
      * Whether a membership change is safe for the keyspace. It is safe if enough replicas for R and
-     * W will be serving once the new replicas have joined. If too few are serving already, a change
-     * is still safe if it does not reduce their number, so that repairs are possible. Removing W
-     * replicas that are down may lose acknowledged writes. Such a change is unsafe, except with
-     * W=1, where it only causes a warning.
+     * W will be serving once the new replicas have joined. If too few serve even without the
+     * change, it is safe as long as it leaves no fewer, so that the operator can make repairs.
+     *
+     * <p>A change that removes W replicas that are down may lose acknowledged writes, so it is
+     * unsafe. With W=1, this risk only causes a warning.
      *
      * @param cluster the metadata group's members before the change
      */
@@ -90,8 +91,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
 
     /**
      * How many replicas will serve after the replica set has changed to {@code next}. New replicas
-     * count only if they can join, which requires all replicas of {@code next} to be up. If no
-     * replica serves now, joining also requires the leaving replicas to be up.
+     * count only if they can join. Joining requires every replica of {@code next} to be up. If no
+     * replica is serving now, it also requires the replicas that are leaving the set to be up.
      */
     private int servingInTheEnd(Ring next, Set<NodeId> present) {
         boolean canJoin =
@@ -111,9 +112,9 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      * Empty if fewer than W copies of the data would be missing after their removal. A replica that
      * was removed earlier counts as a missing copy until its replacement has joined.
      *
-     * <p>Also empty if all remaining replicas are known to lack the data. In that case the removal
-     * waits for the leaving replicas to come back up, so no write is lost. A remaining replica that
-     * is down or out of space may have the data.
+     * <p>Also empty if all remaining replicas are known to lack the data, because the removal then
+     * waits for the leaving replicas to come back up, and loses no write. This exception does not
+     * apply if a remaining replica is down or out of space, since that replica may have the data.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

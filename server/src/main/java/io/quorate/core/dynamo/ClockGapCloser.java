@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 final class ClockGapCloser {
 
     /**
-     * A gap of write ids is marked as seen once all members have reported no write in the gap for
-     * this many seconds in a row. That is longer than any write can stay in flight in a request.
+     * A gap of write ids is closed once all members have reported, for this many seconds in a row,
+     * that they have no write in it. No request can carry a write in flight for that long.
      */
     private static final int QUIET_TICKS = 6;
 
@@ -31,7 +31,7 @@ final class ClockGapCloser {
         this.ctx = ctx;
     }
 
-    /** The members that must confirm that the ids missing from the version vector are unused. */
+    /** The members that must confirm that they have no write in the version vector's gaps. */
     List<NodeId> witnesses() {
         if (gaps.isEmpty()) return List.of();
         return Stream.concat(ctx.peers().stream(), nonHolders().stream()).toList();

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counter CRDTs. A counter is a set of subtotals ("shares"): each replica begins a new one whenever
- * it restarts. Only one process updates each subtotal, so nothing is counted twice.
+ * Counter CRDTs. A counter's value is the sum of its subtotals ("shares"). Each replica adds to its
+ * own subtotal, and starts a new one after a restart. So only one process ever updates a subtotal,
+ * and nothing is counted twice.
  */
 final class Counters {
 
@@ -47,11 +48,11 @@ final class Counters {
     }
 
     /**
-     * Selects the counter subtotals that an increment absorbs, to keep the row small. Returns their
-     * write ids. An increment also absorbs the subtotals that this replica wrote before its
-     * restart, and the subtotals of removed replicas, but only once all their writes have arrived.
-     * Only the first remaining replica in the replica set absorbs the subtotals of removed
-     * replicas, so that nothing is counted twice.
+     * Returns the write ids of the counter subtotals that an increment merges into its own, to keep
+     * the row small. It always merges this process's previous subtotal. It merges this replica's
+     * subtotals from before a restart, and then those of removed replicas, only once all their
+     * writes have arrived. Only the first remaining replica in the replica set merges subtotals of
+     * removed replicas, so that nothing is counted twice.
      *
      * @param seen the version vector of the increment's coordinator
      */

@@ -46,10 +46,10 @@ final class DotAllocator {
     }
 
     /**
-     * Whether this write id can never be issued again, even after a crash. Each id contains an
-     * incarnation number. A restart picks a new incarnation from the wall clock's seconds and the
-     * ids on disk. The new incarnation is sure to be higher than this id's in two cases: the clock
-     * is already past this id's incarnation, or the disk holds an id with the same incarnation.
+     * Whether this write id can never be issued again, even after a crash. That holds if a restart
+     * is sure to pick a higher incarnation number than the id contains. A restart picks a number
+     * that is at least the wall clock's seconds, and above the numbers on disk. So either the clock
+     * must be past the id's incarnation, or the disk must hold an id of that incarnation.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()

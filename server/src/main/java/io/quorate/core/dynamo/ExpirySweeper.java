@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 final class ExpirySweeper {
 
-    /** Staggers the replicas' sweeps by this much, so that usually only one deletes a value. */
+    /** Each replica sweeps this much later than the previous one, to avoid duplicate deletes. */
     private static final long STAGGER_MILLIS = 2_000;
 
     /** The longest sleep between sweeps. It is bounded because the wall clock may jump. */

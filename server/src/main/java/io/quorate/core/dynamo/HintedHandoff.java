@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Stores rows for unreachable replicas, and offers them at each tick (Dynamo, section 4.6). */
+/** Stores rows for unreachable replicas, and retries delivery periodically (Dynamo, 4.6). */
 final class HintedHandoff {
 
     private static final long HINT_TTL_MILLIS = 3 * 3_600_000;

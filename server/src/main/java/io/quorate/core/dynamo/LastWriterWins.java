@@ -56,7 +56,7 @@ final class LastWriterWins {
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
-    /** A timestamp for a new write, later than all in the row except those far in the future. */
+    /** A new write's timestamp: above the row's timestamps, ignoring any far in the future. */
     long stamp(long wallMillis, Row over) {
         long wall = wallMillis * 1_000;
         long stamp = after(lastMicros, wall);

@@ -30,9 +30,9 @@ final class LocalWriter {
     private static final int SIBLINGS_MAX = 16;
 
     /**
-     * The most concurrent values (siblings) that a key may get from writes with a causal context.
-     * The limit is 128 below a row's capacity, to leave room for tombstones. Each of the N replicas
-     * may use 1/N of the limit.
+     * The most concurrent values (siblings) that writes with a causal context may give one key.
+     * This is 128 fewer than a row can hold, to leave room for tombstones. Each of the N replicas
+     * may write 1/N of these values.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
@@ -145,9 +145,9 @@ final class LocalWriter {
     }
 
     /**
-     * Handles the delete of a counter. A delete removes only the increments that its client saw.
-     * Returns the change that sets this replica's subtotal to the sum of the unseen increments.
-     * Empty if no change is needed, or if this replica no longer remembers those increments.
+     * Handles the delete of a counter, which must remove only the increments that the deleting
+     * client had seen. Returns a change that sets this replica's subtotal to the sum of its other
+     * increments. Empty if no change is needed, or if this replica no longer remembers them.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -231,10 +231,11 @@ final class LocalWriter {
     }
 
     /**
-     * Whether this replica has written too many concurrent values of a key, by count or size. Each
-     * of the N replicas may use 1/N of the key's limits. Two kinds of values count against this
-     * replica's share besides its own: those that removed replicas wrote, and those that exceed
-     * another replica's share. A share can be exceeded because it shrinks when N grows.
+     * Whether this replica has exceeded its share of a key's concurrent values, by count or size.
+     * Each of the N replicas has a share of 1/N of the key's limits. This replica is charged for
+     * the values that it wrote, for those that removed replicas wrote, and for whatever other
+     * replicas wrote beyond their shares. Such an excess can arise because shares shrink when N
+     * grows.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();

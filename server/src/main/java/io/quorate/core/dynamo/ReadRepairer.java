@@ -165,11 +165,11 @@ final class ReadRepairer {
     }
 
     /**
-     * The ids of the writes that this read saw, which the session's later reads must also see.
-     * Normally the gaps are filled with all earlier ids from the same replicas, because ranges
-     * without gaps keep the session token small. But a filled gap could make a backup wait for a
-     * write that only a dead replica has. So a read for a backup fills the gaps only if the token
-     * would otherwise grow too large.
+     * The ids of the writes that this read saw, which the session's later reads must also see. To
+     * keep the session token small, all earlier ids from the same replicas are normally added, so
+     * that the ranges have no gaps. But an added id may belong to a write that only a dead replica
+     * has, and a backup would wait for that write. So a read for a backup adds ids only if the
+     * token would otherwise grow too large.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

@@ -10,9 +10,9 @@ import java.util.Optional;
 
 /**
  * The history of the latest counter increments that this replica coordinated. A delete must remove
- * only the increments that it has seen, and keep concurrent ones. The counter's row stores only
- * their sum, so the replica uses this history to split the sum. The history is kept only in memory.
- * If the history is lost, a delete removes none of the sum.
+ * only the increments that it has seen, and keep concurrent ones. The counter's row stores only the
+ * sum of the increments, so this history is needed to tell how much of the sum the delete saw. The
+ * history is kept only in memory. If it is lost, a delete leaves the whole sum in place.
  */
 final class RecentIncrements {
 
@@ -74,12 +74,12 @@ final class RecentIncrements {
     }
 
     /**
-     * Finds the increments that survive a counter's delete because the delete has not seen them.
-     * Each replica keeps its own subtotal of the counter, and this method looks only at this
-     * replica's subtotal. Returns empty if the delete saw none of those increments, or if the
-     * history is too short to tell which ones it saw.
+     * Finds the increments in this replica's subtotal of a counter that a delete has not seen.
+     * Those increments survive the delete. Each replica keeps its own subtotal. Returns empty if
+     * the subtotal cannot be split: either the delete saw none of its increments, or the history is
+     * too short to tell which ones the delete saw.
      *
-     * @param share the write id of the subtotal. This process must have written that subtotal
+     * @param share the write id of the subtotal, which this process must have written
      */
     Optional<Rest> unseenBy(Bytes key, Dot share, DotSet seen) {
         DotSet ofIncarnation = DotSet.of(share).gapless();

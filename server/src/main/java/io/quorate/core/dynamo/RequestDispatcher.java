@@ -28,7 +28,7 @@ record RequestDispatcher(
     static final long TIMEOUT_NANOS_MAX = 5_000_000_000L;
     private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-    /** The most ranges of write ids in a session token. Normally it has about one per replica. */
+    /** The most ranges of write ids in a session token. A typical token has one per replica. */
     private static final int FLOOR_RUNS_MAX = 1_024;
 
     /** The largest value that members accept before {@link ClusterVersion#WITH_HIGHER_LIMITS}. */

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class RingChangeProposer {
 
-    /** How many seconds a removed replica may be silent before the wait for its handoff ends. */
+    /** The seconds of silence after which this node stops waiting for a removed member's rows. */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;

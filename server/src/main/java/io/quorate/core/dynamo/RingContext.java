@@ -159,9 +159,9 @@ final class RingContext {
     }
 
     /**
-     * What remains of a write's timeout after the write has waited in the queue. Returns 0 if it
-     * may have waited more than half the timeout. A write that starts so late would only time out
-     * with an unknown outcome.
+     * A write's timeout minus the time that the write may have waited in the queue. Returns 0 if
+     * that wait exceeds half the timeout: a write started so late would just time out, and leave
+     * its outcome unknown.
      */
     long nanosLeftOf(long timeoutNanos) {
         return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;
@@ -177,8 +177,8 @@ final class RingContext {
     }
 
     /**
-     * Whether all members support times to live, counters and sets. Either the cluster version says
-     * so, or this keyspace already uses a feature that needs that version.
+     * Whether all members support times to live, counters and sets. True if the cluster version is
+     * high enough, or if this keyspace already uses a feature that needs such a version.
      */
     boolean hasTypes() {
         return hasVersion(ClusterVersion.WITH_RING_TYPES)
@@ -186,7 +186,7 @@ final class RingContext {
                 || ring().settings().conflict().isDataType();
     }
 
-    /** The write quorum to use: the requested one, or the keyspace's default for 0. */
+    /** The write quorum to use: {@code requested}, or the keyspace's default if that is 0. */
     int w(int requested) {
         return requested == 0 ? ring().settings().w() : requested;
     }
@@ -209,7 +209,7 @@ final class RingContext {
         return reservedBytes > requestMemory.capacity();
     }
 
-    /** Processes items in order, and stops once a page's worth of stored rows has been read. */
+    /** Runs {@code work} on each item in order, until it has read one page of stored rows. */
     <T> void forAPage(Iterable<T> items, Consumer<T> work) {
         long end = stored.bytesRead() + limits.pageBytes();
         for (T item : items) {

@@ -57,7 +57,9 @@ final class RowMerger {
             return totals;
         }
 
-        /** Whether a row stored during this recount had a write id not in the version vector. */
+        /**
+         * Whether a row stored during this recount had a write id that the version vector lacked.
+         */
         boolean hasStrays() {
             return hasStrays;
         }
@@ -129,7 +131,7 @@ final class RowMerger {
         return set(key, before, merged, newDots);
     }
 
-    /** The given write ids, or none if they would leave too many gaps in the version vector. */
+    /** Returns the write ids, or none if adding them gives the version vector too many gaps. */
     private DotSet withinGapLimit(DotSet dots) {
         DotSet seen = buffer.clock().seen();
         int runsMax = Math.max(seen.runCount(), ctx.limits.gapsMax());
@@ -139,8 +141,8 @@ final class RowMerger {
     /** Removes these tombstones from a key's row, and drops the row if nothing in it is needed. */
     void sweep(Bytes key, DotSet pruned) {
         Row before = buffer.row(key);
-        // Older releases kept values that had lost to a delete under last-writer-wins. Drop those
-        // values before the delete is pruned.
+        // Under last-writer-wins, older releases kept a value even after it had lost to a delete.
+        // Drop such values now, or they would reappear once the delete's tombstone is pruned.
         Row row = LastWriterWins.withoutDeleted(ctx.ring(), fill(key, before));
         Row swept = row.filter(each -> !each.isDelete() || !pruned.covers(each.dot()));
         set(key, before, swept, DotSet.NONE);
@@ -190,7 +192,7 @@ final class RowMerger {
                 && row.context().runCount() <= RowCodec.RUNS_MAX;
     }
 
-    /** Replaces the version vector, and trims the index from write ids to keys to match it. */
+    /** Sets the version vector. Write ids that it stops listing leave the id-to-key index. */
     void setClock(NodeClock next) {
         RingMetadata metadata = buffer.metadata();
         if (next.equals(metadata.clock()) || !next.fits()) return;

@@ -29,7 +29,8 @@ final class RowScrubber {
 
     /**
      * For this long after a scrub, a peer's request for a full sync triggers no new scrub. A peer
-     * that timed out during the scrub needs this time to try other replicas and then ask again.
+     * whose request timed out during the scrub asks again only after it has tried other replicas.
+     * Its second request must not start another scrub and time out again.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
@@ -120,8 +121,9 @@ final class RowScrubber {
     }
 
     /**
-     * Starts a scrub. A corrupt replica first resets its version vector, so that peers do not
-     * mistake its lost rows for deletes. A replica without peers keeps the vector.
+     * Starts a scrub. A corrupt replica that has peers first resets its version vector. Otherwise
+     * the vector would still cover the lost rows, and the peers would conclude that those rows were
+     * deleted.
      */
     private void begin() {
         if (isCorrupt() && !ctx.peers().isEmpty()) ctx.merger.setClock(buffer.clock().reset());

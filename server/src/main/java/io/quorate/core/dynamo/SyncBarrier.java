@@ -15,9 +15,9 @@ final class SyncBarrier {
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that have not yet reported all the awaited writes. The set of awaited writes is
-     * fixed the first time that every replica is serving and has reported all its writes. The set
-     * is the union of the reports at that time.
+     * The replicas that have not yet reported having all the writes that this barrier waits for.
+     * Those writes are chosen once, as soon as every replica is serving and has sent a complete
+     * report: they are all the writes in any of these reports.
      */
     List<NodeId> behind(Map<NodeId, ClockReport> reports) {
         if (writes.isEmpty() && reports.values().stream().allMatch(ClockReport::isSteady))

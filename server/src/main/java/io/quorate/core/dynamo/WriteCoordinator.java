@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 /**
  * Coordinates writes (Dynamo, section 4.5). It admits a write, assigns its write id and fsyncs it.
  * Normally it sends the row to the other replicas only after the fsync. If the fsync takes too
- * long, it sends the row anyway, and all W acknowledgements must come from other replicas.
- * Otherwise one hung disk would fail every write that its node had accepted.
+ * long, it sends the row anyway, and all W acknowledgements must come from other replicas. Without
+ * this fallback, one hung disk would fail every write that its node coordinates.
  */
 final class WriteCoordinator {
 
@@ -238,10 +238,10 @@ final class WriteCoordinator {
     }
 
     /**
-     * Adds a write's id to the client's session. If the session also wrote through this replica
-     * before the replica restarted, this method adds all ids that the replica issued before the
-     * restart, except those of lost writes. The session token then stays small, with one range of
-     * ids instead of one range per restart.
+     * Adds a write's id to the client's session. Each restart of this replica begins a new range of
+     * ids, which would make the session token grow. So if the session already has a write from
+     * before this replica's restart, all the replica's ids from before the restart are added too,
+     * and the ranges merge. The ids of lost writes are left out.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -36,9 +36,9 @@ final class WriteForwarder {
     private static final long HEDGE_NANOS = 20_000_000;
 
     /**
-     * The timeout for sending the delete of a counter to one other replica. Every replica must get
-     * the delete, because each keeps its own subtotal of the counter, and only that replica can
-     * reduce it.
+     * How long to wait for each other replica when a counter's delete is repeated there. The delete
+     * is sent to every replica, because each keeps its own subtotal of the counter, which no other
+     * replica can reduce.
      */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 

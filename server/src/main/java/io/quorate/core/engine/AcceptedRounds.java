@@ -4,13 +4,14 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * Which entries of the write-ahead log are committed, and in which ballot rounds the others were
- * accepted. Paxos needs this, because it accepts entries in any order and more than once.
+ * What Paxos needs from the write-ahead log besides the entries: the commit index, and the ballot
+ * round in which each uncommitted entry was last accepted. Paxos needs both because it accepts
+ * entries in any order, and may accept an entry more than once.
  *
- * @param learned the last commit index that Paxos recorded in the log; if Paxos recorded none,
- *     Raft's last commit index. Entries above a Paxos commit index are always loaded at startup
- * @param rounds maps an entry's index to the round in which the entry was last accepted. Holds only
- *     uncommitted entries that were accepted again in a later round
+ * @param learned the last commit index that Paxos recorded; all later entries are loaded at
+ *     startup. If Paxos recorded none, this is Raft's last commit index
+ * @param rounds by log index, the last round of each uncommitted entry that was accepted again in a
+ *     later round. For any other entry, the round is its term
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 

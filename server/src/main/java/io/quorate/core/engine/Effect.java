@@ -33,9 +33,9 @@ public sealed interface Effect {
     record Placed(LogId first, List<Long> requests) implements Effect {}
 
     /**
-     * This node is no longer the leader. Commands that it appended but has not applied may still
-     * commit. Such a command took effect if the entry later applied at its index has the same term.
-     * If that entry has another term, the command never takes effect.
+     * This node is no longer the leader. A command that it appended but has not applied may still
+     * commit. To find out, wait for the entry that is applied at the command's index. The command
+     * took effect if that entry has the command's term. Otherwise it never takes effect.
      */
     record LeadershipEnded() implements Effect {}
 

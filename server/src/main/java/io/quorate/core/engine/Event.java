@@ -34,8 +34,9 @@ public sealed interface Event {
     record Removed(NodeId by) implements Event {}
 
     /**
-     * This node's log lost records to corruption, and now ends at {@code last}. The node moves to a
-     * term in which it cannot have voted, and stays out of elections until it is {@link Repaired}.
+     * This node's log lost records to corruption, and now ends at {@code last}. The node may have
+     * forgotten a vote, so it moves to a term in which it cannot have voted. It stays out of
+     * elections until it is {@link Repaired}.
      */
     record HoleFound(long round, LogId last) implements Event {}
 

@@ -27,7 +27,7 @@ public final class FollowerReads {
 
     /**
      * @param readsMax how many reads may wait
-     * @param firstContext seeds the request ids; random, and new at each start
+     * @param firstContext the number from which request ids count up; random, and new at each start
      */
     public FollowerReads(int readsMax, long firstContext) {
         this.readsMax = readsMax;

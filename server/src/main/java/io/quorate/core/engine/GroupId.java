@@ -3,7 +3,7 @@ package io.quorate.core.engine;
 /** One consensus group. Every peer message and every journal record names its group. */
 public record GroupId(int value) implements Comparable<GroupId> {
 
-    /** This group lists all keyspaces, and stores each keyspace that has no group of its own. */
+    /** The metadata group. It lists all keyspaces, and stores those without their own group. */
     public static final GroupId FIRST = new GroupId(1);
 
     public GroupId {

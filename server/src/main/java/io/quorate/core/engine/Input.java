@@ -55,13 +55,12 @@ public sealed interface Input {
     record SnapshotEnded(NodeId to, Optional<LogId> base) implements Input {}
 
     /**
-     * A snapshot has durably replaced this node's state machine. The new one has applied everything
-     * up to a base entry, which is therefore committed. No {@link Applied} will follow for entries
-     * up to the base.
+     * A snapshot has durably replaced this node's state machine. The snapshot includes all entries
+     * up to {@code base}, so they are committed. No {@link Applied} will follow for them.
      *
-     * @param base above everything that was applied before
-     * @param members the membership that the new state machine holds; empty if no entry up to the
-     *     base ever changed it
+     * @param base the snapshot's last entry; later than every entry that this node had applied
+     * @param members the membership in the snapshot; empty if no entry up to {@code base} ever
+     *     changed the membership
      */
     record SnapshotInstalled(LogId base, Members members) implements Input {}
 
@@ -105,8 +104,8 @@ public sealed interface Input {
     record Unhealthy(SortedSet<NodeId> nodes) implements Input {}
 
     /**
-     * The group has just been created, so there is no leader to wait for. The node campaigns soon,
-     * unless it may have granted a leader lease that still holds.
+     * The group has just been created, so it has no leader yet. The node starts an election soon,
+     * unless it may have granted a leader lease that has not expired.
      */
     record GroupCreated() implements Input {}
 

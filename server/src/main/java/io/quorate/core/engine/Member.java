@@ -10,11 +10,11 @@ import java.util.OptionalLong;
  * @param id the member's id, which no other node ever gets, even after this member is removed
  * @param address the {@code host:port} at which peers reach the member; empty if unknown. Engines
  *     only carry the address; the transport interprets it
- * @param incarnation the number of its data directory, drawn at random when the directory is
- *     created and never 0; empty until a leader has met the member
- * @param now the member's suffrage until the current change completes
- * @param next the member's suffrage after the current change; the same as {@code now} if there is
- *     none
+ * @param incarnation the member's disk id, drawn at random when its data directory is created and
+ *     never 0; empty until a leader has heard from the member
+ * @param now whether the member is a voter or a learner, until the membership change completes
+ * @param next what the member is after that change; the same as {@code now} if no change is in
+ *     progress
  */
 public record Member(
         NodeId id, String address, OptionalLong incarnation, Suffrage now, Suffrage next) {
@@ -57,7 +57,7 @@ public record Member(
         return new Member(id, address, OptionalLong.empty(), suffrage, suffrage);
     }
 
-    /** This member at the start of a membership change that gives it this address and role. */
+    /** A copy with a new address, and the role to take when the membership change completes. */
     Member towards(String newAddress, Suffrage newSuffrage) {
         return new Member(id, newAddress, incarnation, now, newSuffrage);
     }

@@ -50,7 +50,7 @@ public record Members(
         SETTLED,
         /** New voters catch up as learners; the current voters decide alone. */
         CATCHING_UP,
-        /** Old and new voters decide together (C_old,new, section 6). */
+        /** Joint consensus: old and new voters decide together (C_old,new; Raft, section 6). */
         JOINT
     }
 
@@ -230,8 +230,9 @@ public record Members(
     }
 
     /**
-     * The membership with which a change begins; new members start as learners. {@link
-     * TargetMembership#whyNotFrom} must accept the target.
+     * The membership in the first step of a change to {@code target}: new members start as
+     * learners. Call this only if {@link TargetMembership#whyNotFrom} has no objection to the
+     * target.
      */
     public Members towards(TargetMembership target) {
         var changed = new TreeMap<NodeId, Member>();

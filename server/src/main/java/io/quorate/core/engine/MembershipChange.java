@@ -17,7 +17,7 @@ public sealed interface MembershipChange {
     /** These nodes become voters as soon as they have caught up. */
     record AddVoters(SortedMap<NodeId, String> addresses) implements MembershipChange {}
 
-    /** These nodes become learners, and remain learners. */
+    /** These nodes become learners, and are not promoted to voters automatically. */
     record AddLearners(SortedMap<NodeId, String> addresses) implements MembershipChange {}
 
     /** These members leave; their ids never come back. */
@@ -112,9 +112,9 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Demoting a voter to a learner counts as a site switchover, even if a pending change was
-        // removing that voter. The reason: other groups copy a demotion from this group only when
-        // the switchover count grows.
+        // Other groups copy this group's demotions of voters to learners only when the count of
+        // site switchovers grows. So every demotion counts as a switchover, even if a pending
+        // change was already removing that voter.
         var demoted = new TreeSet<>(members.voters());
         demoted.retainAll(learners.keySet());
         demoted.removeAll(before.learners().keySet());

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The membership that a change should reach, without the steps that lead to it. The maps hold
- * addresses. {@code writeQuorum} and {@code switchovers} are as in {@link Members}.
+ * The goal of a membership change. {@code voters} and {@code learners} map node ids to addresses.
+ * {@code writeQuorum} and {@code switchovers} are as in {@link Members}.
  */
 public record TargetMembership(
         SortedMap<NodeId, String> voters,
@@ -52,7 +52,7 @@ public record TargetMembership(
         return learners.containsKey(id) ? Suffrage.LEARNER : Suffrage.GONE;
     }
 
-    /** Why a membership cannot change to this target; empty if it can. Liveness is not checked. */
+    /** Why {@code members} cannot change to this target, if so. Ignores whether nodes are up. */
     public Optional<Refusal> whyNotFrom(Members members) {
         if (voters.isEmpty()) return invalid(Problem.NO_VOTER_LEFT, Optional.empty());
         var together = new TreeSet<>(members.ids());
@@ -80,7 +80,7 @@ public record TargetMembership(
                 : Optional.empty();
     }
 
-    /** Checks the write quorum's size. With a size of 1, an election would need every voter. */
+    /** Checks the write quorum's size. 1 is invalid: an election would then need every voter. */
     private boolean hasValidWriteQuorum() {
         return writeQuorum == Members.MAJORITY
                 || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);

@@ -34,8 +34,8 @@ final class Acceptor {
         this.storage = storage;
         this.stickiness = stickiness;
         promised = new Ballot(recovered.hardState().round(), recovered.hardState().node());
-        // If corruption destroyed journal records, they may have held a promise. Assume the worst:
-        // the highest possible round was promised, to an unknown node.
+        // Journal records that corruption destroyed may have held a promise. Assume the worst: a
+        // promise to an unknown node, in the highest round that those records could have held.
         long lostRound = recovered.hole().map(JournalHole::round).orElse(-1L);
         if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
@@ -87,11 +87,12 @@ final class Acceptor {
     /**
      * Accepts the values of consecutive slots in the promised ballot.
      *
-     * <p>The journal stores each value with the round that first proposed it. When a later round
-     * accepts the value, a separate record stores the later round. A value that is already stored
-     * is never written again; it gets only the separate record. Writing it again would reset this
-     * acceptor's vote to the first round until the separate record is written. A crash in between
-     * would lose the later vote, which may have helped to choose the value.
+     * <p>The journal stores each value with the round that first proposed it. If the value is
+     * accepted in a later round, a separate record stores that round. A value that is already in
+     * the journal gets only that record, and is never written again. Rewriting the value would
+     * reset its accepted round to the first one, until the separate record follows. A crash between
+     * the two writes would lose this acceptor's later vote, which may have helped to choose the
+     * value.
      */
     void accept(List<Entry> values) {
         long round = promised.round();

@@ -36,8 +36,8 @@ record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
             return;
         }
         if (roles.repair().isUnderWay()) return;
-        // The target of a leadership transfer may override the old leader's lease, unless this node
-        // has promised a later ballot than the old leader's.
+        // The target of a leadership transfer may ignore the old leader's lease. It may not if this
+        // node has already promised a ballot later than the old leader's.
         boolean isTransferee =
                 prepare.transferRound() > 0 && prepare.transferRound() >= promised().round();
         if (!ballot.equals(promised()) && !isTransferee && isStickyAgainst(from)) return;

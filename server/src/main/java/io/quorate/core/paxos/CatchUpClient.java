@@ -27,8 +27,8 @@ final class CatchUpClient {
      * A pending request for a chunk of chosen values.
      *
      * @param sinceNanos when the chunk was first requested; reset if that request was lost
-     * @param dueNanos the chunk's deadline. The chunk counts as lost only once node {@code to} is
-     *     heard from after this time
+     * @param dueNanos the chunk's deadline. The chunk counts as lost only if node {@code to} is
+     *     heard from after the deadline, and the chunk has still not arrived
      */
     private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
 

@@ -73,7 +73,7 @@ final class Commander {
         return window.bytes();
     }
 
-    /** Queues a value for the slot after {@link #placed}. */
+    /** Queues a value to be proposed in the next free slot, the one after {@link #placed}. */
     void place(Entry value) {
         placed = value.index();
         waiting.add(value);
@@ -100,7 +100,7 @@ final class Commander {
                 : membership.slot();
     }
 
-    /** Learns the next slots that a quorum has accepted. */
+    /** Marks slots as chosen, in slot order, as far as a quorum has accepted them. */
     void countVotes() {
         while (!writing.isEmpty() && roles.storage().isDurable(writing.peek().ticket()))
             acceptedHere = writing.remove().last();

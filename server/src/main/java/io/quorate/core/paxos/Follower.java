@@ -19,8 +19,9 @@ import java.util.Optional;
 final class Follower {
 
     /**
-     * A node that lacks some chosen values divides the byte limit of its buffer of accepted values
-     * by this number. The buffered values may stay in memory until that node gets a snapshot.
+     * While this node lacks some chosen values, the byte limit on its accepted values is divided by
+     * this number. The limit is lower because those values may stay in memory until a snapshot
+     * arrives.
      */
     private static final int LAGGING_DIVISOR = 16;
 
@@ -104,8 +105,8 @@ final class Follower {
     }
 
     /**
-     * Whether the buffer of accepted values has room. The size limit does not apply to the first
-     * slot whose chosen value this node lacks, because the buffer cannot drain without that value.
+     * Whether the buffer of accepted values has room for these slots. Its byte limit is ignored if
+     * they begin with the next slot to learn, because the buffer cannot drain without that slot.
      */
     private boolean hasCapacityFor(SlotRange slots) {
         if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)

@@ -56,8 +56,8 @@ final class Inflight {
     }
 
     /**
-     * Handles an acknowledgement. An unacknowledged batch counts as lost if a later batch is
-     * acknowledged before it. This rule does not apply to a batch that is itself a retransmission.
+     * Handles an acknowledgement. An unacknowledged batch counts as lost once a later batch is
+     * acknowledged, unless the unacknowledged batch is a retransmission.
      */
     void acknowledged(Accepted response) {
         for (SlotRange range : response.slots())

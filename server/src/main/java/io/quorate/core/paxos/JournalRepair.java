@@ -10,13 +10,13 @@ import java.util.Optional;
 
 /**
  * Repairs an acceptor whose journal lost records to corruption. The acceptor may have lost votes,
- * so it responds to no Prepare. It accepts only ballots above the highest round that the lost
- * records could have promised.
+ * so it responds to no Prepare. It accepts only ballots above the highest round that it could have
+ * promised in the lost records.
  *
- * <p>The leader of such a ballot ran phase 1 without this node, and then proposed a no-op. Any
- * value that was chosen with a lost vote is in a slot before that first no-op. So the node is
- * repaired once it has learned all slots up to the no-op. Accepting a later slot is not enough,
- * because that says nothing about the earlier slots.
+ * <p>The leader of such a ballot ran phase 1 without this acceptor, and then proposed a no-op. Any
+ * value that a lost vote helped to choose is in a slot before that no-op. So the acceptor is
+ * repaired once it has learned all slots up to the no-op. Merely accepting a value in a later slot
+ * is not enough, because the earlier slots may still be missing.
  */
 final class JournalRepair {
 

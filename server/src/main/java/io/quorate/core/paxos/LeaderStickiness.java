@@ -29,8 +29,8 @@ final class LeaderStickiness {
     }
 
     /**
-     * At startup, assumes that this node has just granted a leader lease, because the node does not
-     * persist when it granted its last one.
+     * At startup, acts as if this node had just granted a leader lease. The time of its last grant
+     * is not persisted, so a lease from before the restart may still be valid.
      */
     void start() {
         formerLeasesEndNanos = context.nowNanos() + earlierLeaseNanos;
@@ -77,8 +77,8 @@ final class LeaderStickiness {
 
     /**
      * Whether to ignore a proposer, because this node has a live leader or has granted a leader
-     * lease. A proposer is never ignored because of its own lease: by starting a new ballot, it
-     * gives that lease up.
+     * lease that has not expired. A lease granted to the proposer itself does not count, because
+     * the proposer gives up its lease when it starts a new ballot.
      */
     boolean ignores(NodeId proposer) {
         if (isLastLeader(proposer)) return !context.isDue(formerLeasesEndNanos);

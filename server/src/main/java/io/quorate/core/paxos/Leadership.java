@@ -20,16 +20,16 @@ import java.util.Set;
 
 /**
  * A ballot that has passed phase 1. It first proposes again the values that phase 1 found. Then it
- * proposes a no-op, called its "opening", and then commands. If phase 1 found a membership change,
- * the ballot has no opening: it only gets that change chosen, and the new members decide about the
- * next ballot.
+ * proposes a no-op, called its "opening", and then new commands. If phase 1 found a membership
+ * change, the ballot has no opening: it only gets that change chosen, and leaves the next ballot to
+ * the new members.
  *
  * <p>Commands get their slots at once, but are proposed only after the opening is chosen. So every
- * later leader finds this opening, and puts its own opening in a higher slot. If the later leader
- * misses some of this ballot's commands, its opening turns them into no-ops (see {@code
- * NoOpFiller}). Without the wait, a second leader could miss this ballot entirely and write to
- * lower slots. A third leader could then recover this ballot's commands, which would undo the
- * second leader's writes.
+ * later leader finds this opening, and puts its own opening in a higher slot. If that leader's
+ * phase 1 misses some of this ballot's commands, they become no-ops (see {@code NoOpFiller}). If
+ * commands did not wait for the opening, a second leader could miss this ballot entirely and put
+ * its own writes in lower slots. A third leader could then recover this ballot's older commands
+ * from the higher slots, and they would overwrite the second leader's writes.
  */
 final class Leadership {
 
@@ -78,7 +78,7 @@ final class Leadership {
         lastInDoubt = opening;
     }
 
-    /** Whether this leader takes commands. False if it only finishes a membership change. */
+    /** Whether this leader takes commands. False if it leads only to finish a membership change. */
     boolean isOpen() {
         return opening > 0;
     }
@@ -134,9 +134,9 @@ final class Leadership {
     }
 
     /**
-     * Whether this leader may keep its ballot after a peer reports a chosen value. It may only if
-     * it proposed the same value in that slot. Otherwise its followers hold a different value,
-     * which they would wrongly treat as chosen once the leader's commit index passes the slot.
+     * Whether this leader may keep its ballot after a peer reports a chosen value. The leader must
+     * have proposed the same value in that slot. If it proposed another value, its followers would
+     * wrongly treat that other value as chosen once the leader's commit index passes the slot.
      */
     boolean agreesWith(Entry chosen) {
         return chosen.index() < opening && roles.acceptor().open.find(chosen.id()).isPresent();
@@ -144,9 +144,9 @@ final class Leadership {
 
     /**
      * Whether to keep leading although an acceptor has refused this ballot. The leader stays if it
-     * can still commit, and too few nodes are up to elect another leader. That can happen when the
-     * write quorum is smaller than a majority. The refusing acceptor counts as up only if it is
-     * asking for pre-votes. An acceptor that is repairing its journal asks for none.
+     * can commit without that acceptor, and too few nodes are up to elect another leader. That can
+     * happen when the write quorum is smaller than a majority. The refusing acceptor counts as up
+     * only if it is asking for pre-votes, which it does not do while it repairs its journal.
      */
     boolean survivesRefusalBy(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);
@@ -181,10 +181,10 @@ final class Leadership {
     }
 
     /**
-     * Serves reads. Call it only once the leader has learned every value that earlier ballots may
-     * have chosen. It first completes the confirmed heartbeat rounds, because only a limited number
-     * may be in flight. Then it starts a new round, and checks that round at once, because the
-     * round may need no response from any peer.
+     * Serves reads, which are confirmed by heartbeat rounds. Call it only once the leader has
+     * learned every value that earlier ballots may have chosen. Rounds in flight are limited, so it
+     * completes the acknowledged ones before it starts a new one. It then checks the new round at
+     * once, in case the leader needs no peer's acknowledgement.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);
@@ -242,8 +242,8 @@ final class Leadership {
     }
 
     /**
-     * Resumes leading in the same ballot after {@link #end}. The given acceptors have promised no
-     * later ballot, and count as active again.
+     * Resumes leading in the same ballot after {@link #end}. {@code acceptors} are those known not
+     * to have promised a higher ballot; they are marked as active again.
      */
     void resume(Set<NodeId> acceptors) {
         lastInDoubt = commander.placed();

@@ -67,8 +67,8 @@ final class Learner {
     }
 
     /**
-     * When to send the commit index to idle members. Clients often write again before then, and the
-     * index is piggybacked on that write.
+     * The time at which to send the commit index to idle members. The send is delayed, because a
+     * client often writes again soon, and the index is then piggybacked on that write.
      */
     long noticeNanos() {
         return noticeNanos;
@@ -79,8 +79,8 @@ final class Learner {
     }
 
     /**
-     * The commit index, paired with a round that plays the part of Raft's term: the highest round
-     * in which any chosen value was first proposed.
+     * The commit index as a Raft-style log id. Its "term" is the highest ballot round in which any
+     * chosen value was first proposed.
      */
     LogId last() {
         return new LogId(highestOrigin, learned);

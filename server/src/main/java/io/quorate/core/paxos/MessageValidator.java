@@ -26,7 +26,7 @@ final class MessageValidator {
 
     private static final long NUMBER_MAX = 1L << 62;
 
-    /** The most a message's round may exceed the promised round. Real ballots never jump so far. */
+    /** How far a message's round may exceed the promised round. No real ballot jumps so far. */
     private static final long ROUND_JUMP_MAX = 1L << 36;
 
     private MessageValidator() {}

@@ -51,8 +51,8 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     static final int DRIFT_PERCENT = 5;
 
     /**
-     * The retransmission timeout. Values are resent to an acceptor if, after this time, its
-     * response shows that it still lacks them.
+     * The retransmission timeout. Values are resent if an acceptor still reports them missing this
+     * long after they were sent.
      */
     static final long RETRANSMIT_NANOS = 200_000_000;
 

@@ -68,7 +68,7 @@ final class PaxosContext {
         return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }
 
-    /** Lowers a limit on unapplied bytes to fit the memory that other groups are not using. */
+    /** Caps {@code bytes} at this group's current share of the memory for unapplied entries. */
     long withinShare(long bytes) {
         return Math.min(bytes, memory.unapplied().capacity());
     }

@@ -90,7 +90,7 @@ final class PreVoteCampaign {
                 context.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
     }
 
-    /** Gives phase 1 a full election timeout from now, since acceptors fsync their promises. */
+    /** Allows phase 1 a full election timeout from now, as acceptors must fsync their promises. */
     void awaitBallot() {
         willing.clear();
         waitAtLeast(context.config.timeoutNanos());

@@ -64,8 +64,8 @@ final class Progress {
     }
 
     /**
-     * Records a pre-vote request from the member. The member then counts as leaderless for two
-     * election timeouts, because a member that stays leaderless asks again within that time.
+     * Records a pre-vote request from the member. For the next two election timeouts, this node
+     * assumes that the member knows no leader. If it still knows none, it asks again in that time.
      */
     void polled() {
         pollsUntilNanos = context.inTimeouts(2);
@@ -80,7 +80,7 @@ final class Progress {
         return hasReachedGoal && !lags();
     }
 
-    /** Whether the member is known to be more than an election timeout behind the commit index. */
+    /** Whether the member needs more than an election timeout to reach a given commit index. */
     boolean lags() {
         return wasLate || !context.isRecent(goalSetNanos);
     }

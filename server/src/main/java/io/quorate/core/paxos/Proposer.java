@@ -25,14 +25,14 @@ import java.util.random.RandomGenerator;
  * {@link Scout} runs its phase 1. A {@link Leadership} then uses the ballot until a higher one
  * appears. Any voter may lead, even with an incomplete log.
  *
- * <p>With a write quorum below a majority, enough nodes may be up to commit, but too few for phase
- * 1. So a leader that steps down keeps its ballot. If its next pre-vote fails, it resumes that
- * ballot, provided that a write quorum has promised no later one. Resuming needs no phase 1: to the
- * acceptors, the proposer was only slow.
+ * <p>If the write quorum is below a majority, enough nodes may be up to commit, but too few for
+ * phase 1. So a leader that steps down keeps its ballot. If its next pre-vote fails, it resumes
+ * that ballot, but only if the acceptors that have promised no later ballot form a write quorum.
+ * Resuming needs no phase 1: to the acceptors, the proposer was only slow.
  */
 final class Proposer {
 
-    /** A ballot that this node led until it stepped down, and its commit index at that time. */
+    /** This node's leader state and commit index, saved when it stepped down from a ballot. */
     private record Suspended(Leadership ballot, long learned) {}
 
     final LeadershipTransfer transfer;
@@ -213,7 +213,7 @@ final class Proposer {
         beginSoon("the leader's connection closed");
     }
 
-    /** Campaigns soon, unless a lease that this node has granted may still hold. */
+    /** Campaigns soon, unless this node has granted a leader lease that may not have expired. */
     void beginSoon(String why) {
         if (context.isDue(roles.stickiness().leasesEndNanos())) campaign.beginSoon(why);
     }
@@ -249,9 +249,9 @@ final class Proposer {
     }
 
     /**
-     * Handles a refusal of this node's ballot. If this node leads, it steps down and campaigns
-     * again at once, because its followers may still be ignoring all other proposers. If this node
-     * is in phase 1, it backs off to let its rival finish.
+     * Handles an acceptor's refusal of this node's ballot. A leader steps down and campaigns again
+     * at once, because its followers may still ignore every other proposer, so nobody else could
+     * win. A node in phase 1 backs off instead, to let its rival finish.
      */
     void receive(NodeId from, Refused refused) {
         highestRound = Math.max(highestRound, refused.promised());

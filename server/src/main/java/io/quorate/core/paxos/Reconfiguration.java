@@ -17,13 +17,14 @@ import java.util.TreeSet;
 /**
  * Runs membership changes on the leader, in three steps. First, the new voters catch up as
  * learners. Second, one entry makes them voters, and makes the leaving voters learners. Third, a
- * last entry removes those learners. The membership records the progress of a change, so the next
- * leader can continue it.
+ * last entry removes the leaving members. The membership records the progress of a change, so the
+ * next leader can continue it.
  *
- * <p>Each step waits until a write quorum has durably learned the previous step. From then on,
- * every phase 1 reaches a node that knows the previous step, so the earlier voters are never needed
- * again. The wait also ensures that a quorum under the new rules holds the whole log. So a change
- * of the voters or of the write quorum is complete only after the last entry.
+ * <p>The leader proposes a step only after a write quorum has durably learned the previous step's
+ * entry. From then on, every phase 1 reaches a node that knows that entry, so the voters from
+ * before it are never needed again. This wait also ensures that a write quorum of the new
+ * configuration holds the whole log. The last such wait comes before the last entry, so only that
+ * entry completes a change of the voters or of the write quorum.
  */
 final class Reconfiguration {
 
@@ -42,8 +43,8 @@ final class Reconfiguration {
     private Optional<Effect.Reconfigured> response = Optional.empty();
 
     /**
-     * Whether the requested change alters the write quorum. If so, the response is sent only after
-     * the change's last membership entry is durable, not after its first.
+     * Whether the requested change alters the write quorum. Such a change may take several log
+     * entries, and is answered only once the last of them is durable.
      */
     private boolean changesWriteQuorum;
 

@@ -3,8 +3,8 @@ package io.quorate.core.paxos;
 import io.quorate.core.Alarm;
 
 /**
- * Exponential backoff for requests that may be lost. The first timeout is twice the last request's
- * duration, and each retry doubles it, so a slow link is not flooded.
+ * Exponential backoff for requests that may be lost. A request's first timeout is twice as long as
+ * the previous request took. Each retry doubles the timeout, so a slow link is not flooded.
  */
 final class RetryBackoff {
 

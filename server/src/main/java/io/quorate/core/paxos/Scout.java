@@ -28,9 +28,9 @@ import java.util.TreeMap;
 
 /**
  * Phase 1 of one ballot, for all slots that this node has not learned (the scout of "Paxos Made
- * Moderately Complex"). It collects the promises of a quorum, and then fetches the values that the
- * proposer must propose again. If the holder of such a value fails, the ballot times out, and the
- * next one finds a quorum without that holder.
+ * Moderately Complex"). It collects the promises of a quorum, and then fetches from the acceptors
+ * the values that the proposer must propose again. If an acceptor fails before its value is
+ * fetched, the ballot times out, and the next ballot finds a quorum without that acceptor.
  */
 final class Scout {
 

@@ -92,7 +92,7 @@ final class StableStorage {
         return turnBytes + writingBytes;
     }
 
-    /** Whether a write has waited for its fsync for the given number of timeouts. */
+    /** Whether a write has waited for its fsync for {@code timeouts} times the failure timeout. */
     boolean isStalledFor(int timeouts) {
         return !writes.isEmpty()
                 && context.isDue(

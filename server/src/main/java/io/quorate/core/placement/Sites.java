@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Maps each member to its site (data center), once any member is configured with one. Failover to a
- * site needs a majority of that site's members. So a site changes by one member at a time, which
- * makes its old and new majorities overlap.
+ * Maps each member to its site (data center); empty until some member is configured with a site.
+ * Failover to a site needs a majority of that site's members. So each change adds or removes only
+ * one member of a site, which makes the site's old and new majorities overlap.
  *
  * @param version grows by one with each change
  * @param timeoutNanos a node serves only while a majority of each site has answered it within this

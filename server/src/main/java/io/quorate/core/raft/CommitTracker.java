@@ -19,7 +19,7 @@ final class CommitTracker {
     /** The size limit of one batch for the state machine. A single entry may exceed it. */
     static final int APPLY_BYTES_MAX = 4 << 20;
 
-    /** How many bytes of fully replicated entries stay cached. Only a new member needs them. */
+    /** The most bytes to cache of entries that all members have. Only a new member needs those. */
     private static final int HELD_BY_ALL_BYTES_MAX = 32 << 10;
 
     private final RaftState state;

@@ -101,8 +101,8 @@ final class Election {
     }
 
     /**
-     * Treats the leader as dead, so that this node grants votes again and campaigns soon. But if
-     * this node has granted a leader lease that is still valid, the leader still counts as alive.
+     * Treats the leader as dead, so that this node grants votes again and campaigns soon. This does
+     * not happen while a leader lease that this node has granted is still valid.
      */
     void campaignSoon(String reason) {
         slackQuarters = 0;
@@ -120,7 +120,10 @@ final class Election {
         isLeaderLive = false;
     }
 
-    /** A member says that this node was removed. Stops campaigning, which would disturb others. */
+    /**
+     * Called when a member says that this node was removed. This node then stops campaigning, so
+     * that it does not disturb the remaining members.
+     */
     void markRemoved(NodeId by) {
         if (isRemoved) return;
         isRemoved = true;
@@ -152,7 +155,7 @@ final class Election {
                 && mayCampaign();
     }
 
-    /** Sets a non-leader's alarm: to campaign, or to forget a silent leader. */
+    /** Schedules a non-leader's next wake-up, to campaign or to forget a silent leader. */
     void arm(Alarm alarm) {
         if (!isOverdue()) alarm.at(dueNanos());
         else if (isDue() || state.leader().isPresent()) alarm.atOnce();

@@ -73,9 +73,9 @@ final class Follower {
     }
 
     /**
-     * Responds to an old leader with the current term (Figure 2, receiver rule 1). The response
-     * omits the ReadIndex round number, because the sender may since have become leader of the
-     * current term. That leader would mistake the old number for a confirmation of its new reads.
+     * Rejects a message from an old term, and responds with the current term (Figure 2, receiver
+     * rule 1). The response does not echo the message's ReadIndex round number. The sender may
+     * since have won the current term, and would take that old number as confirming its new reads.
      */
     void rejectStaleTerm(NodeId from) {
         state.effects.send(
@@ -187,9 +187,9 @@ final class Follower {
     }
 
     /**
-     * A success response to AppendEntries. With leader leases on, this node promises in it to vote
-     * for nobody for one election timeout after the request arrived. {@link Election} keeps this
-     * promise.
+     * A success response to AppendEntries. If leader leases are on, the response also carries a
+     * promise: this node will not vote for one election timeout after the request arrived. {@link
+     * Election} enforces that promise.
      */
     private AppendEntriesReply success(Acknowledgement claim, long matchIndex) {
         var reply = AppendEntriesReply.success(claim.term(), matchIndex, claim.round());

@@ -9,11 +9,13 @@ import java.util.Optional;
  * term up to a known term T, and may have acknowledged entries that it has lost. So it enters term
  * T + 1, and neither votes nor leads until its log has an entry of a term above T.
  *
- * <p>That is enough. A leader of a term above T was elected without this server. By Leader
- * Completeness among the other servers, that leader has every entry that was or will be committed
- * with a lost acknowledgement. Once this server's log ends with an entry of that leader's term, it
- * equals the leader's log up to there (Log Matching), and so has those entries too. Until then the
- * server may still acknowledge entries, since that only says that they are on its disk.
+ * <p>This is safe for the following reason. Any leader of a term above T was elected by the other
+ * servers alone. So by Leader Completeness, that leader has every entry whose commit relied, or
+ * will rely, on this server's lost copy. Once this server has an entry of that leader's term, their
+ * logs are equal up to that entry (Log Matching). So this server has the lost entries again.
+ *
+ * <p>During the repair the server may still acknowledge entries, because an acknowledgement only
+ * says that the entries are on its disk.
  */
 final class JournalRepair {
 
@@ -30,8 +32,8 @@ final class JournalRepair {
     }
 
     /**
-     * The first term in which this node has surely not voted, even in the journal records that it
-     * lost; 0 if no records were lost.
+     * The lowest term above all terms in which this node may have voted in lost journal records.
+     * Returns 0 if no records were lost.
      */
     static long firstTerm(Optional<JournalHole> hole) {
         return hole.isPresent() ? hole.get().round() + 1 : 0;

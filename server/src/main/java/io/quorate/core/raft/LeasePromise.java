@@ -40,7 +40,7 @@ final class LeasePromise {
         return startedAtNanos + earlierNanos;
     }
 
-    /** The lease duration to persist. After a restart the server does not vote for this long. */
+    /** The leader lease duration to persist. A restarted server does not vote for this long. */
     long longestNanos(long nowNanos) {
         return binds(nowNanos) ? Math.max(earlierNanos, ownNanos) : ownNanos;
     }

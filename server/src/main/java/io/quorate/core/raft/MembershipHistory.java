@@ -98,7 +98,7 @@ final class MembershipHistory {
         return Optional.of(fromLast.next().quorums());
     }
 
-    /** Whether the current membership may still be truncated, as far as is known. */
+    /** Whether the latest membership is not known to be committed, and so may be truncated. */
     boolean isUncommitted() {
         return known.size() > 1;
     }

@@ -51,7 +51,7 @@ final class Progress {
     private long sentAtNanos;
     private long sentCommit;
 
-    /** The highest commit index that the follower can know, given the entries it was sent. */
+    /** The highest commit index sent to the follower, capped at the last entry sent to it. */
     private long provenCommit;
 
     private long sentRound;
@@ -145,8 +145,8 @@ final class Progress {
     }
 
     /**
-     * Sets the alarm that checks for lost entries, to when {@link #hasWaitedLongerThan} becomes
-     * true.
+     * Sets the alarm that checks for lost entries, if any entries are in flight. It fires once the
+     * leader has waited longer than {@code nanos} for the follower to acknowledge them.
      */
     void armLossCheck(Alarm alarm, long nanos) {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
@@ -167,7 +167,7 @@ final class Progress {
         if (mode == Mode.REPLICATE) nextIndex = last.index() + 1;
     }
 
-    /** Starts a check for lost entries. Returns the last one sent, to ask the follower about. */
+    /** Starts to check whether the follower got the last entry sent. Returns that entry's id. */
     LogId beginLossCheck(long nowNanos) {
         waitingSinceNanos = nowNanos;
         isCheckingLoss = true;
@@ -185,9 +185,9 @@ final class Progress {
     }
 
     /**
-     * Records that the follower's log is durable and matches up to this index. matchIndex never
-     * falls. Probing ends once all entries of the probe match. A higher matchIndex also ends a wait
-     * for a snapshot, since the follower has either installed the snapshot or does not need it.
+     * Records that the follower has durably stored the leader's log up to this index. Does nothing
+     * unless that raises matchIndex. Probing ends once the follower has all entries sent as a
+     * probe. Any wait for a snapshot ends too: the follower has installed it, or does not need it.
      */
     void matched(long nowNanos, long index) {
         if (index <= matchIndex) return;

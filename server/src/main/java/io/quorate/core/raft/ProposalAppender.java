@@ -55,9 +55,9 @@ final class ProposalAppender {
     }
 
     /**
-     * Whether a command fits the limits on entry size and on unapplied entries. If not, it is
-     * refused as an overload, even if it is just too large. That case needs no error of its own,
-     * because callers enforce far lower size limits.
+     * Whether a command fits the limits on entry size and on unapplied entries. A command that does
+     * not fit is refused with an overload error. An oversized command gets that error too: it needs
+     * no error of its own, because callers already enforce far lower size limits.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

@@ -80,7 +80,7 @@ final class RaftLog {
         return last.index();
     }
 
-    /** The first index whose entry is in memory, if any is. */
+    /** The index of the first entry in memory; the last index + 1 if no entry is in memory. */
     long firstIndex() {
         return base.index() + 1;
     }
@@ -90,7 +90,7 @@ final class RaftLog {
         return durableIndex;
     }
 
-    /** The last entry of this log on this node's disk. */
+    /** The id of the last entry of this log that is durable on this node's disk. */
     LogId durableLast() {
         return idAt(durableIndex);
     }
@@ -157,8 +157,8 @@ final class RaftLog {
     }
 
     /**
-     * Deletes the entry at an index and all later entries (section 5.3). If a disk write of a
-     * deleted entry completes later, that entry's index does not count as durable.
+     * Deletes the entry at an index and all later entries (Raft paper, section 5.3). A pending disk
+     * write of a deleted entry may still complete, but does not make its index count as durable.
      */
     void truncate(long from) {
         InvariantViolation.require(

@@ -12,7 +12,7 @@ import java.util.List;
  */
 public sealed interface RaftMessage extends PeerMessage {
 
-    /** An upper estimate of a message's size beside its entries, in bytes. */
+    /** An upper estimate of a message's size without its entries, in bytes. */
     int OVERHEAD_BYTES = 64;
 
     /** The sender's term. In a pre-vote it is the term that the sender would campaign in. */

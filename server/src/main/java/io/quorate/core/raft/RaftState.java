@@ -43,9 +43,10 @@ final class RaftState {
     long slackNanos;
 
     /**
-     * Whether this learner has refused a pre-vote to a candidate with an older log. Because of an
-     * uncommitted membership entry, the candidate counts this node as a voter, and may be unable to
-     * win without its vote. To end the deadlock, this learner may itself become a candidate.
+     * Whether this learner has refused a pre-vote because the candidate's log was behind its own.
+     * Such a candidate counts this node as a voter, because of an uncommitted membership entry. It
+     * may be unable to win without this node's vote. To end that deadlock, this learner may
+     * campaign itself.
      */
     boolean blocksElection;
 
@@ -84,8 +85,9 @@ final class RaftState {
             }
         }
         HardState hardState = recovered.hardState();
-        // Raise the stored term in two cases: a crash left it below the snapshot's term, or
-        // corruption may have erased a vote. This server has not voted in the raised term.
+        // The stored term can be too low: a crash may have left it below the snapshot's term, or
+        // corruption may have erased a vote in a later term. If so, move up to a term in which this
+        // server has surely not voted.
         long impliedTerm =
                 Math.max(recovered.base().term(), JournalRepair.firstTerm(recovered.hole()));
         boolean isTermImplied = impliedTerm > hardState.round();
@@ -171,7 +173,7 @@ final class RaftState {
                 || memberships.previous().filter(before -> before.isVoter(self)).isPresent();
     }
 
-    /** Appends an entry. If it has a membership, that counts from now on. */
+    /** Appends an entry. A membership entry takes effect at once, before it is committed. */
     void append(Entry entry) {
         log.append(entry);
         if (entry.kind() != Entry.Kind.MEMBERSHIP) return;

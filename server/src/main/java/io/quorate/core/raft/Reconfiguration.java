@@ -54,7 +54,7 @@ final class Reconfiguration {
         this.catchUp = new LearnerCatchUp(state);
     }
 
-    /** Begins a leadership, whose term has its first entry at {@code noOpIndex}. */
+    /** Called when this node becomes leader. {@code noOpIndex} is its term's first entry. */
     void begin(long noOpIndex) {
         termStartIndex = noOpIndex;
         catchUp.begin();
@@ -139,7 +139,7 @@ final class Reconfiguration {
                 || replication.find(node).filter(replication::isRecentlyActive).isPresent();
     }
 
-    /** Continues the change under way as far as possible. */
+    /** Advances the current membership change as far as possible. */
     void turnEnds() {
         if (pending.isPresent() && state.commitIndex() >= pending.get().index()) {
             PendingChange done = pending.get();

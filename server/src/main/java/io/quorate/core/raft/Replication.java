@@ -181,7 +181,7 @@ final class Replication {
     void turnEnds(long round, long heldByAll) {
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            // All groups share one budget of bytes in flight: release a silent follower's share.
+            // All groups share one budget of bytes in flight. Charge nothing for a silent follower.
             inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;
@@ -273,8 +273,8 @@ final class Replication {
     }
 
     /**
-     * When to send the commit index in a message of its own. The delay often lets it ride on the
-     * next write's AppendEntries instead, which saves each member two event loop iterations.
+     * When to send the commit index in a message of its own. Waiting until then often lets the next
+     * write's AppendEntries carry the index, which saves each member two event loop iterations.
      */
     private long commitNoticeNanos() {
         return state.committedAtNanos() + state.config.commitNoticeNanos();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  */
 final class UnloadedEntries {
 
-    /** The last index of each term, by term. */
+    /** Maps each term to the index of its last entry that is only on disk. */
     private final TreeMap<Long, Long> lastIndexes = new TreeMap<>();
 
     private LogId before;

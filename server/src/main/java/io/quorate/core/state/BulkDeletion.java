@@ -157,7 +157,7 @@ final class BulkDeletion {
 
         final Map<Bytes, VersionRow> rows = new LinkedHashMap<>();
 
-        /** The first row that did not fit. */
+        /** The first row left for the next deletion step, because this step is full. */
         Optional<Bytes> rest = Optional.empty();
 
         private long bytes;

@@ -189,8 +189,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Ends a lease, and removes its attached keys as one change. If the lease has more keys than
-     * one entry may read, this removes only some. The lease ends with its last key.
+     * Ends a lease, and deletes its attached keys at one revision. If the lease has more keys than
+     * one log entry may read, this deletes only some, and the lease stays until all are deleted.
      */
     Outcome endLease(long lease, ApplyRules entryRules, StoreBatch batch) {
         entryChanges.begin();
@@ -209,10 +209,10 @@ final class CommandExecutor {
     }
 
     /**
-     * Expires as many due leases as fit in one log entry, all under one revision. The first lease
-     * may be expired in part: it loses as many keys as one revoke would delete. Each later lease
-     * either loses all its keys or waits for the next entry. A lease keeps its keys while a
-     * transaction locks any of them.
+     * Expires as many due leases as fit in one log entry, all under one revision. If the first
+     * lease has more keys than one revoke may delete, only that many are deleted now. Each later
+     * lease is either expired with all its keys, or left for the next entry. A lease keeps its keys
+     * while a transaction locks any of them.
      */
     void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
         if (entryRules == ApplyRules.OF_VERSION_1) {
@@ -442,9 +442,9 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        // A yes vote in two-phase commit is binding, so after that vote do not check that the
-        // keyspace exists. If the transaction found no keys in the keyspace, the keyspace may
-        // indeed have been deleted since the vote.
+        // Skip the keyspace check once this group has voted yes in two-phase commit, because that
+        // vote is binding. The keyspace can have been deleted since the vote, but only if the
+        // transaction found no keys in it.
         if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;
@@ -464,8 +464,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Passes a key to the visitor, and returns whether to continue the scan. Stops the scan instead
-     * if the command has read too many bytes, or if two-phase commit may not lock the key.
+     * Passes a key to the visitor, and returns whether to continue the scan. Rejects the command
+     * instead if it has read too many bytes, or if it is part of a two-phase commit that would lock
+     * a key whose lease has expired.
      */
     private boolean offer(Bytes row, VersionRow live, EntryChanges.Visitor visitor) {
         return budget.countRead(live.size()) && mayLock(live) && visitor.visit(row, live);

@@ -196,7 +196,7 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Adopts a restored state for the new cluster with this id, by beginning a {@link
+     * Makes a restored state belong to the new cluster {@code clusterId}, by beginning a {@link
      * RestoreEpoch}. Returns false, and begins no epoch, if the store cannot accept the write now.
      */
     public boolean beginEpoch(long clusterId) {
@@ -225,7 +225,7 @@ public final class KeyValueMachine {
         return comparison.chosen();
     }
 
-    /** Whether the last applied entry compared digests. */
+    /** Whether the last applied log entry was a comparison of the members' state digests. */
     public boolean isJustCompared() {
         return comparison.at() == applied.index();
     }
@@ -314,8 +314,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * When the next lease or client expires, by the replicated clock; 0 if a deleted keyspace still
-     * has rows to remove; empty if nothing is due.
+     * The replicated clock's time at which the next lease or client registration expires; empty if
+     * there is none. Returns 0, meaning "now", while a deleted keyspace still has rows to remove.
      */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
@@ -441,10 +441,10 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Called when a group is down to one member, which may be the result of a forced recovery. Such
-     * a recovery can lose log entries that other groups have already acted on. So this marks the
-     * group's copy of the permissions as outdated, and skips the transaction numbers that lost
-     * entries may have used.
+     * Called when a group is down to one member, as after a forced recovery from a lost majority.
+     * Such a recovery can lose log entries that other groups have already acted on. In case it did,
+     * this method marks the group's copy of the permissions as outdated, and skips the transaction
+     * numbers that the lost entries may have used.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
@@ -515,9 +515,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Makes the revision jump to the next power of two at or above the requested revision. Rounding
-     * up keeps jumps rare. Also ends the apply batch, because a later jump reads the list of jumps
-     * from the store and must find this one there.
+     * Skips ahead to the requested revision, rounded up to a power of two so that jumps are rare.
+     * Also ends the current batch of applied entries, so that this jump is written to the store.
+     * The next jump reads the list of earlier jumps from there.
      */
     private Outcome skipTo(long revision) {
         long last = pending.revision();
@@ -531,8 +531,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Advances log time and expires what is due. If more is due than one entry may expire, the
-     * leader writes another entry.
+     * Advances the replicated clock, and expires the clients and leases that are due. One log entry
+     * expires only a limited number of them; the leader proposes further entries for the rest.
      */
     private Outcome advanceTime(long nanos, ApplyRules rules) {
         time.advanceTo(nanos);

@@ -27,9 +27,9 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final long RESTORE_JUMP_MIN = 100_000_000_000L;
 
     /**
-     * A failover advances the revision by at least this much. A restore from backup advances the
-     * revision further than several failovers together. So a restored cluster does not reuse
-     * revisions that were issued after a failover.
+     * A failover advances the revision by at least this much. It is a tenth of a restore's minimum
+     * jump. So a restored cluster does not reuse the old cluster's revisions, even if the old
+     * cluster had several failovers after the backup.
      */
     static final long FAILOVER_JUMP_MIN = RESTORE_JUMP_MIN / 10;
 
@@ -39,18 +39,19 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final int FAILOVER_KEYSPACES_JUMP = RESTORE_KEYSPACES_JUMP / 10;
 
     /**
-     * A new epoch makes the revision jump ahead. This is the number of different jump sizes.
-     * Varying the size makes it unlikely that two restores of one backup, or two promoted sites,
-     * use the same revisions. The number is small enough that revisions stay exact as JSON numbers
-     * after a thousand restores.
+     * The number of possible sizes of the revision jump at the start of a new epoch. Varying the
+     * size makes it unlikely that two restores of one backup, or two promoted sites, use the same
+     * revisions. More sizes would mean larger jumps. With this many, revisions still fit exactly in
+     * a JSON number after a thousand restores.
      */
     public static final int DISTANCES = 100;
 
     /**
-     * The epoch that follows {@code ended} when a backup is restored.
+     * The epoch that follows {@code ended} when a backup is restored. Revisions jump ahead in each
+     * new epoch.
      *
-     * @param clusterId the new cluster's id, which picks how far revisions jump. It is effectively
-     *     random, and the same on all members
+     * @param clusterId the new cluster's id, which determines the size of the jump. The id is
+     *     effectively random, and the same on all members
      */
     static NewEpoch ofRestore(long ended, long clusterId) {
         long jump = RESTORE_JUMP_MIN * (1 + Long.remainderUnsigned(clusterId, DISTANCES));
@@ -63,8 +64,8 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
      * @param members the promoted site's members, or the one member left after a majority was lost
      */
     static NewEpoch ofFailover(long ended, Members members) {
-        // This group may have missed earlier failovers. For each of them, skip the most revisions
-        // that one failover can skip.
+        // This group may have missed earlier failovers, each of which skipped revision numbers. To
+        // get past them, add the largest possible jump for each missed failover.
         long missed = (members.epoch() - ended - 1) * FAILOVER_JUMP_MAX;
         int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
         long spread = distance * (FAILOVER_JUMP_MAX - FAILOVER_JUMP_MIN) / DISTANCES;

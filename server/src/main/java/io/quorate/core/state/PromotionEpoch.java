@@ -56,8 +56,8 @@ record PromotionEpoch(
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
         directory.update(it -> it.inNextEpoch(members, epoch));
-        // A standby site's promotion recreates the quorum keyspaces that lost all their replicas.
-        // After a recovery from a lost majority, the operator must recreate such keyspaces.
+        // Recreate the quorum keyspaces that lost all replicas, but only if a standby site was
+        // promoted. After a recovery from a lost majority, that is left to the operator.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
             directory.update(it -> it.withoutLostRings(members));
     }

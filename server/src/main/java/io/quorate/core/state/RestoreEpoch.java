@@ -129,8 +129,9 @@ final class RestoreEpoch {
     }
 
     /**
-     * Restores the users and roles only in group 1, the metadata group, which owns them. Other
-     * groups drop their copy, because they may have been backed up later than group 1.
+     * Restores the users and roles only in the metadata group (group 1), which owns them. Other
+     * groups drop their copy: if they were backed up after group 1, it may be newer than the
+     * original.
      */
     private void restoreAccounts() {
         Optional<Bytes> row = store.meta(AccountTable.KEY);

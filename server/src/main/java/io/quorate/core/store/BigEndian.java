@@ -6,7 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Big-endian integers. For non-negative ones, byte order equals numeric order. */
+/** Big-endian integers. If not negative, their encodings sort in numeric order. */
 public final class BigEndian {
 
     private static final VarHandle LONG =

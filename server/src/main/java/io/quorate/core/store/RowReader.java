@@ -111,7 +111,7 @@ public final class RowReader {
         return choice(constants, "constant");
     }
 
-    /** Like {@link #choice(Object[])}; the error message calls an unknown value {@code noun}. */
+    /** Like {@link #choice(Object[])}. {@code noun} names the enum in the error message. */
     public <T> T choice(T[] constants, String noun) {
         int position = unsignedByte();
         if (position < constants.length) return constants[position];

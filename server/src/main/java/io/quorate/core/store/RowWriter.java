@@ -78,7 +78,7 @@ public final class RowWriter {
         map.forEach(entry);
     }
 
-    /** Writes a list of at most one element. */
+    /** Writes an optional value, encoded as a list of zero or one elements. */
     public <T> RowWriter optional(Optional<T> value, Consumer<T> element) {
         return list(value.map(List::of).orElse(List.of()), element);
     }

@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  */
 public interface Store extends AutoCloseable {
 
-    /** Deletes are refused below this many {@link #freeBytes}, as compaction needs the space. */
+    /** Deletes are refused if {@link #freeBytes} is below this, as compaction needs the space. */
     long DELETES_FREE_BYTES_MIN = 32 << 20;
 
     Optional<Bytes> get(ColumnFamily family, Bytes key);

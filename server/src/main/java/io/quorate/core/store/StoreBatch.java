@@ -17,7 +17,7 @@ public interface StoreBatch {
     /** Sets a row to the concatenation of three parts, so that the caller need not join them. */
     void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third);
 
-    /** Sets a row, or removes it if the value is empty. */
+    /** Sets a row if {@code value} is present, and otherwise removes the row. */
     default void set(ColumnFamily family, Bytes key, Optional<Bytes> value) {
         if (value.isPresent()) put(family, key, value.get());
         else delete(family, key);

@@ -102,7 +102,7 @@ public sealed interface Failure {
     /** The change would leave too few live voters for a quorum. */
     record WouldLoseQuorum() implements ChangeFailure {}
 
-    /** The change would leave too many voters whose states are known to be corrupt. */
+    /** The change would leave no majority of healthy voters: too many are known to be corrupt. */
     record WouldLoseHealthyMajority() implements ChangeFailure {}
 
     /** The leadership transfer timed out, so the current leader continues to lead. */

@@ -18,8 +18,9 @@ public interface GroupReplica {
 
     /**
      * When the replica needs its next {@link ReplicaInput.Tick}, on the event loop's clock. The
-     * loop asks for this time after each call of {@code turn}. The first call of that method gets a
-     * tick, and so does every call at or after this time. An early tick does no harm.
+     * loop reads this time after each call of {@code turn}, and passes a tick to {@code turn} once
+     * the time has come. The first call of {@code turn} also gets a tick. An early tick is
+     * harmless.
      */
     long wakeNanos();
 

@@ -5,7 +5,7 @@ import io.quorate.core.engine.PeerMessage;
 /** The health of one member's replica of a group: its worst problem, if it has any. */
 public enum ReplicaHealth {
     FIT("is fit"),
-    /** The replicas have diverged. This member may still lead: the whole group is affected. */
+    /** The replicas have diverged. That affects all members alike, so this one may still lead. */
     DIVIDED("has found that the members' data differs"),
     BEHIND("is catching up"),
     STORE_STALLED("has a store that takes no writes"),
@@ -33,7 +33,7 @@ public enum ReplicaHealth {
         return this == FIT || this == DIVIDED;
     }
 
-    /** The health in words, to follow the member's name in a message: "has a full disk". */
+    /** The health as a phrase that follows the member's name, such as "has a full disk". */
     public String predicate() {
         return predicate;
     }

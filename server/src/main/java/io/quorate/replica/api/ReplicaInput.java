@@ -187,13 +187,13 @@ public sealed interface ReplicaInput {
     record ReadAtLeast(long revision, ReadCallback callback) implements ReadRequest {}
 
     /**
-     * A session's read of this node's current state, as soon as that state includes everything that
-     * the session has seen.
+     * A session's read of this node's current state. It is served as soon as that state includes
+     * everything that the session has seen.
      *
      * @param floor the epoch and revision that the state must have reached. The read fails with
      *     {@link Failure.FutureFloor} if no member can have reached them
-     * @param waitNanosMax how long the read may wait for that; after this time it fails with {@link
-     *     Failure.Behind}
+     * @param waitNanosMax how long the read may wait for the state to catch up; then it fails with
+     *     {@link Failure.Behind}
      */
     record ReadSession(Floor floor, long waitNanosMax, ReadCallback callback)
             implements ReadRequest {}

@@ -20,7 +20,7 @@ public record ReplicaPosition(long term, Floor reached, long stalenessNanos) {
         this(term, reached, UNKNOWN);
     }
 
-    /** The position of a replica with this state in a term. */
+    /** A replica's position: the given term, and the state machine's epoch and revision. */
     public static ReplicaPosition of(long term, KeyValueMachine state) {
         return new ReplicaPosition(term, new Floor(state.epoch(), state.revision()));
     }

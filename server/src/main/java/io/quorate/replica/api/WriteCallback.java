@@ -34,9 +34,9 @@ public interface WriteCallback {
     void failed(Failure failure);
 
     /**
-     * Whether the write may still be proposed; asked right before proposing. If not, it fails with
-     * {@link Failure.OutOfOrder}. Return false if a write that must precede this one has failed and
-     * will be resent, or if the caller has given up.
+     * Whether the write may still be proposed. The replica asks right before proposing, and on
+     * false fails the write with {@link Failure.OutOfOrder}. Return false if the caller has given
+     * up, or if a write that must precede this one has failed and will be resent.
      */
     default boolean mayPropose() {
         return true;

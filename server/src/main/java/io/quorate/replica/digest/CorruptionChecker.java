@@ -46,7 +46,7 @@ public final class CorruptionChecker implements Timed {
         /** Proposes a command, and calls back when it is applied or has failed. */
         void propose(Bytes command, Runnable done);
 
-        /** Requests from a member a snapshot that ends after the last entry applied here. */
+        /** Asks a member for a snapshot that is newer than this node's last applied entry. */
         void requestState(NodeId member);
 
         /** The log index of the last snapshot installed before this node started; 0 if none. */
@@ -142,8 +142,8 @@ public final class CorruptionChecker implements Timed {
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
         // Act on the stored result of a corruption check only if that check was the last applied
-        // entry. A corrupt replica stops applying entries. So if later entries were applied, a
-        // healthy member's snapshot has already replaced the corrupt state.
+        // entry. A replica that is found corrupt stops applying entries. So if later entries were
+        // applied, this replica was healthy, or a healthy member's snapshot has repaired it.
         if (state.isJustCompared()) applyVerdict();
     }
 
@@ -155,7 +155,7 @@ public final class CorruptionChecker implements Timed {
         if (!isHealthy()) quarantine();
     }
 
-    /** Whether the state may be served, as far as this node knows. */
+    /** Whether the state may be served: it has no known corruption, and awaits no replacement. */
     public boolean isHealthy() {
         return !hasCorruptRows() && !awaitsReplacement();
     }
@@ -174,7 +174,7 @@ public final class CorruptionChecker implements Timed {
         return state.digestVerdict() instanceof DigestVerdict.Diverged;
     }
 
-    /** Whether enough voters would have intact states after a change, as far as is known. */
+    /** Whether a membership change is safe, given which voters are known to be corrupt. */
     public boolean allows(TargetMembership target) {
         return state.digestVerdict()
                 .allows(engineView.members().target().voters().keySet(), target.voters().keySet());
@@ -298,11 +298,11 @@ public final class CorruptionChecker implements Timed {
     }
 
     /**
-     * Acts if the last comparison of state digests found this node corrupt. If a majority agrees on
-     * another digest, this node must copy that majority's state. Otherwise the verdict came from
-     * this node's own report of corrupt rows, perhaps before a restart. The rows then stay suspect
-     * until a scrub has checked them. A comparison from before the last snapshot install is
-     * ignored, because it describes the replaced state.
+     * Acts if the last comparison of state digests found this node corrupt. There are two cases. If
+     * a majority agrees on another digest, this node must copy that majority's state. If not, this
+     * node itself reported corrupt rows, perhaps before a restart, and its rows stay suspect until
+     * a scrub has checked them. A comparison from before the last snapshot install is ignored,
+     * because it describes the replaced state.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))

@@ -30,7 +30,7 @@ public sealed interface DigestEvent {
     record Scrubbed(long bytes, long nanos, Result result) implements DigestEvent {}
 
     enum Result {
-        /** All rows are as they were written. */
+        /** The scrub found no corrupt row. */
         INTACT,
         CORRUPT,
         /** A snapshot replaced the state before the scrub (scan for corrupt rows) ended. */

@@ -16,7 +16,7 @@ public record DigestLimits(long periodNanos, long scrubBytesPerSecond, long scru
 
     private static final long SECOND = 1_000_000_000L;
 
-    /** A comparison every 2 s, and a scrub 10 minutes after the last one. */
+    /** Compares digests every 2 s, and pauses for 10 minutes between scrubs. */
     public static DigestLimits defaults(long scrubBytesPerSecond) {
         return new DigestLimits(2 * SECOND, scrubBytesPerSecond, 600 * SECOND);
     }

@@ -9,9 +9,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members from which a corrupt replica may fetch a snapshot: the majority that outvoted its
- * digest. This set never changes, because a corrupt replica applies no further entries. If all of
- * them leave the cluster, the replica fetches from the leader, as a new member would.
+ * The members from which a corrupt replica may fetch a snapshot: the majority that agreed on a
+ * different state digest. A corrupt replica applies no further entries, so it never updates this
+ * set. If all these members leave the cluster, it fetches from the leader, as a new member would.
  */
 final class RepairSources {
 
@@ -27,9 +27,9 @@ final class RepairSources {
 
     /**
      * Whether a member's snapshot may replace this node's corrupt state. Normally the member must
-     * be in {@code majority}. If all members of {@code majority} were removed, the leader's
-     * snapshot is accepted instead, even after that leader's term ends: the snapshot may still be
-     * on the way.
+     * be in {@code majority}, the members whose state hash won the comparison. If all of them were
+     * removed from the cluster, the leader's snapshot is accepted instead. It is still accepted
+     * after that leader's term ends, because it may be in transit.
      */
     boolean accepts(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);

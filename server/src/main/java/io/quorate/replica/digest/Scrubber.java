@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class Scrubber implements Timed {
 
-    /** The bytes that a scrub step reads, rounded up to a row. Other disk work waits meanwhile. */
+    /** A scrub step reads whole rows until it has this many bytes. Other disk work waits. */
     static final int STEP_BYTES = 128 << 10;
 
     /** How often a waiting group checks for a free scrub slot. */

@@ -35,7 +35,7 @@ public final class RingEnvelopeCodec {
         TAKE_HINTS,
         HINTS,
         NEW_RING,
-        /** Sent only in cluster version 4 and later. */
+        /** A forwarded write with its request options. Sent only in cluster version 4 and later. */
         COORDINATE_WITH_TERMS,
         /** Sent only in cluster version 7 and later. */
         COORDINATE_MUTATION

@@ -42,7 +42,7 @@ final class RingFlusher implements Timed {
         if (bytesSinceRequest >= flushBytes) requestFullFlush();
     }
 
-    /** Requests a flush of all that is applied, so that the journal can release it. */
+    /** Requests a flush of all applied writes, so that the journal can drop their entries. */
     void requestFullFlush() {
         requestedIndex = Math.max(requestedIndex, appliedIndex);
         bytesSinceRequest = 0;

@@ -88,8 +88,8 @@ final class RingLog {
     }
 
     /**
-     * Whether the journal has lost entries. If so, the next entry must record the loss in the
-     * replica's own state, because writing that entry also marks the journal as repaired.
+     * Whether the journal has lost entries. Writing the next entry clears the journal's mark of the
+     * loss. So that entry must record the loss in the replica's state, or it would be forgotten.
      */
     boolean hasHole() {
         return hasHole;
@@ -126,7 +126,10 @@ final class RingLog {
         entries.reversed().forEach(unapplied::addFirst);
     }
 
-    /** Applies fsynced entries. Calls back for each change, except those replayed at startup. */
+    /**
+     * Applies the fsynced entries to the store. Runs {@code onApplied} after each complete change,
+     * except for the changes that are replayed at startup.
+     */
     void apply(Runnable onApplied) {
         for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
             long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();

@@ -235,8 +235,8 @@ public final class RingReplica implements GroupReplica {
     }
 
     /**
-     * The number of open client calls, plus 1 during a graceful shutdown, so that the node also
-     * waits for writes that peers may still forward.
+     * The number of open client calls, plus 1 during a graceful shutdown. The extra 1 makes the
+     * shutdown wait for writes that peers may still forward to this node.
      */
     @Override
     public int requestsInFlight() {

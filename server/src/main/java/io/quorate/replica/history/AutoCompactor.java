@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 public final class AutoCompactor {
 
     /**
-     * How many times per retention period the current revision is marked with its time. Compaction
-     * by age cuts only at marks, so history may be kept longer by the time between two marks.
+     * How often per retention period the current revision and its time are recorded. Compaction by
+     * age stops only at a recorded revision, so history may be kept 1/32 of a period longer.
      */
     private static final int MARKS = 32;
 
@@ -58,9 +58,9 @@ public final class AutoCompactor {
     }
 
     /**
-     * Returns the command that compacts history by age, if one is due. The command also records the
-     * time of the current revision, so that the revision's age is known later. It is therefore due
-     * in two cases: history has expired, or new revisions have no recorded time.
+     * Returns the command that compacts history by age, if one is due. It is due when some history
+     * has expired. It is also due when new revisions have no recorded time, because the command
+     * records the time of the current revision. That time later gives the revision's age.
      */
     private Optional<Command> byAge(long nanos, long now) {
         RevisionTimeMarks marks = state.historyMarks();

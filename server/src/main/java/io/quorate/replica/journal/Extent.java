@@ -11,7 +11,7 @@ final class Extent {
     /** The offset of the batch that contains the first record. */
     final int batchAt;
 
-    /** The start and end offsets of the extent's byte range. */
+    /** The start offset of the extent's byte range. {@code recordsTo} is the end offset. */
     final int recordsFrom;
 
     int recordsTo;

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 final class GroupIndex {
 
-    /** The most bytes of this group's entries in one extent, a run that is indexed as a unit. */
+    /** The most bytes in one extent: a run of this group's entries that is indexed as a unit. */
     static final int EXTENT_BYTES = 64 << 10;
 
     /**
@@ -36,7 +36,7 @@ final class GroupIndex {
     /** Whether the journal has any record of this group. */
     boolean isRecorded;
 
-    /** The commit index of a log without gaps (Raft). */
+    /** The commit index, in a Raft group. Unlike a Paxos log, a Raft log has no gaps. */
     long committed;
 
     private final TreeMap<Long, Extent> extents = new TreeMap<>();
@@ -46,7 +46,10 @@ final class GroupIndex {
 
     private OptionalLong learned = OptionalLong.empty();
 
-    /** Multi-Paxos: maps index to ballot round, for re-accepted entries not known to be chosen. */
+    /**
+     * Multi-Paxos: by log index, the ballot round in which this node accepted an entry again.
+     * Entries that are known to be chosen are left out.
+     */
     private final TreeMap<Long, Long> rounds = new TreeMap<>();
 
     /** The newest extent (indexed run of entries), if the next entry may still be added to it. */
@@ -127,7 +130,7 @@ final class GroupIndex {
         return new AcceptedRounds(learned.orElse(committed), new TreeMap<>(rounds));
     }
 
-    /** Indexes an entry that lies between two offsets of a segment. */
+    /** Indexes a log entry stored from offset {@code from} to {@code to} of a segment. */
     void entry(Segment segment, int batchAt, int from, int to, long index) {
         if (index <= released) return;
         rounds.remove(index);

@@ -97,8 +97,8 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Registers the groups that the node hosts, and removes deleted ones. Call this before {@link
-     * #recovered}, so that every group is told if the journal has lost batches, even a group with
-     * no records left.
+     * #recovered}. If the journal has lost batches, every group then learns of the loss, even a
+     * group whose records were all lost.
      *
      * @param roster the node's stored list of groups
      * @throws JournalCorruptException if the journal has a group that is newer than that list
@@ -107,7 +107,7 @@ public final class Journal implements AutoCloseable {
         groups.registerGroups(roster);
     }
 
-    /** Fails if the journal has lost records. Called if no other member could send them again. */
+    /** Fails if the journal has lost records. Call it when no other member could resend them. */
     public void requireNoHole() throws JournalCorruptException {
         if (!groups.isComplete()) throw JournalCorruptException.beyondRepair(holes);
     }
@@ -189,10 +189,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Checks that these records do not truncate applied entries that the replica has already
-     * released for deletion. Call this method when the records arrive, not when they are written.
-     * While the records wait for disk space, the replica may apply more entries, and a later check
-     * would then reject valid records.
+     * Checks that these records do not truncate entries that the replica has applied and released
+     * for deletion. Call this method when the records arrive, not when they are written. Records
+     * may wait for disk space, and meanwhile the replica may apply more entries. A check at write
+     * time could then reject records that were valid on arrival.
      */
     public void requireMayTruncate(GroupId group, List<JournalRecord> records) {
         groups.of(group).requireMayTruncate(group, records);

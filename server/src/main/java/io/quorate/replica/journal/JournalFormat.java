@@ -80,8 +80,8 @@ final class JournalFormat {
     static final int CLOSED_IDENTITY = 16;
 
     /**
-     * The size of a record's header. Its fields are the body's length, the record kind, the entry
-     * kind, a lease duration or zeros, and the group id.
+     * The size of a record's header. The header holds the body's length, the record kind, the entry
+     * kind, a field for a lease duration (zero if there is none), and the group id.
      */
     static final int RECORD_HEADER_BYTES = 12;
 
@@ -89,9 +89,9 @@ final class JournalFormat {
     static final int RECORD_ENTRY_KIND = 5;
 
     /**
-     * The offset of a two-byte field in a promise record's header. The field holds the duration of
-     * a leader lease: how long the node may have promised not to vote. Its value is that duration
-     * in tenths of a second, plus one. Earlier releases write 0 and ignore the field.
+     * The offset of a two-byte field in a promise record's header. The field says how long the node
+     * may have promised not to vote, by granting a leader lease. It stores that duration in tenths
+     * of a second, plus one. Earlier releases write 0 and ignore the field.
      */
     static final int RECORD_QUIET = 6;
 
@@ -159,8 +159,8 @@ final class JournalFormat {
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
     /**
-     * The assumed duration of a leader lease whose journal record gives none. A node that granted
-     * the lease has promised not to vote for this long. Equals the usual election timeout.
+     * The duration assumed for a leader lease if its journal record has none: the usual election
+     * timeout. A node that grants a lease promises not to vote for the lease's duration.
      */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
@@ -187,9 +187,9 @@ final class JournalFormat {
     }
 
     /**
-     * Encodes a leader lease duration for the {@link #RECORD_QUIET} field, rounding up. This node
-     * may have granted leases of that duration. While such a lease lasts, the node votes for no
-     * other leader.
+     * Encodes a duration for the {@link #RECORD_QUIET} field, rounding up. The field records the
+     * duration of the leader leases that this node may have granted. While such a lease lasts, the
+     * node votes for no other leader.
      *
      * @param quietNanos the duration; at most an hour and a half
      */
@@ -238,7 +238,10 @@ final class JournalFormat {
         return bytes;
     }
 
-    /** A record's encoded size in bytes. A record of log entries counts only those entries. */
+    /**
+     * A record's encoded size in bytes. A record that holds several log entries is encoded as one
+     * record per entry, so its size is the sum of theirs.
+     */
     static long recordsBytes(JournalRecord durable) {
         return switch (durable) {
             case JournalRecord.Rebased _ -> RECORD_HEADER_BYTES + 16;

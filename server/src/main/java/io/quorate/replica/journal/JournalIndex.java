@@ -106,16 +106,17 @@ final class JournalIndex {
                 && logs.values().stream().noneMatch(log -> log.isRecorded);
     }
 
-    /** Marks a group's state as consistent with this journal. Returns whether all groups are. */
+    /** Records that a group's state matches this journal. True once all groups are verified. */
     boolean markVerified(GroupId group) {
         verified.add(group);
         return verified.containsAll(logs.keySet());
     }
 
     /**
-     * Encodes a checkpoint: the records that must survive the deletion of earlier segments. It is
-     * written at the start of each segment, and before any deletion. If batches were lost, it
-     * includes a RESUMED record, which tells recovery that the logs continue from here.
+     * Encodes a checkpoint: the records that must survive the deletion of earlier segments. A
+     * checkpoint is written at the start of each segment, and before any deletion. If corruption
+     * has destroyed batches, the checkpoint includes a RESUMED record. That record tells recovery
+     * that the logs continue after the gap.
      */
     BatchEncoder encodeCheckpoint(BatchEncoder encoder, long oldestNeeded) {
         encoder.begin();
@@ -217,7 +218,7 @@ final class JournalIndex {
         hole = Optional.empty();
     }
 
-    /** The end of the record at an offset. Checks that the record is long enough. */
+    /** The offset where the record at {@code offset} ends. Throws if its length is invalid. */
     private static int endOfRecord(
             Segment segment, ByteBuffer buffer, int shift, int offset, int to)
             throws JournalCorruptException {

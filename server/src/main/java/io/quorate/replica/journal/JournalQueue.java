@@ -40,8 +40,8 @@ public final class JournalQueue {
     }
 
     /**
-     * A staged batch, which is durable after the next fsync. {@code persists} is how many requests
-     * it acknowledges, and {@code bytes} is the size of its records.
+     * A batch that is written to the journal, and becomes durable at the next fsync. {@code
+     * persists} is the number of Persist requests in it, and {@code bytes} the size of its records.
      */
     public record Staged(int persists, long bytes) {}
 
@@ -66,9 +66,9 @@ public final class JournalQueue {
     }
 
     /**
-     * Queues a request, after checking that it truncates no entries marked as applied. The check
-     * cannot wait until the records are written. While they wait for disk space, a later request
-     * may mark more entries as applied, and the check would then fail wrongly.
+     * Queues a request. First checks that the request truncates no entries marked as applied.
+     * Checking at write time would give false alarms: while the request waits for disk space, a
+     * later request may mark more entries as applied.
      */
     public void take(Request request) throws IOException {
         switch (request) {
@@ -122,7 +122,7 @@ public final class JournalQueue {
         return Optional.of(new Staged(batch.size(), bytes));
     }
 
-    /** Once per new segment, tells each group which of its entries keep older segments on disk. */
+    /** Once per new segment, tells each group which of its entries pin old segments on disk. */
     private void reportBacklogs() throws IOException {
         if (backlogReportedInSegment == journal.currentSegment()) return;
         backlogReportedInSegment = journal.currentSegment();

@@ -14,11 +14,11 @@ import java.util.TreeMap;
  * verifies everything without changing anything, and then cleans up. Each clean-up step can be
  * interrupted and repeated.
  *
- * <p>A power cut explains three things: a bad last batch in the last segment (at most one batch is
- * not yet fsynced), half-allocated files, and half-deleted old segments. Everything else is
- * corruption. Recovery survives one kind: lost batches that are followed by an intact batch. The
- * logs then end before the lost batches. The intact batch gives the highest term or ballot in which
- * the node may have voted. Any other corruption fails the recovery.
+ * <p>A power cut can leave half-allocated files, half-deleted old segments, and a bad last batch in
+ * the last segment (at most one batch is not yet fsynced). Any other damage is corruption, and
+ * fails the recovery. The one exception is lost batches that are followed by an intact batch. Each
+ * group's log is then cut off before the lost batches. The intact batch records the highest term or
+ * ballot in which the node may have voted.
  */
 final class JournalRecovery {
 
@@ -186,8 +186,8 @@ final class JournalRecovery {
 
     /**
      * The offset of the next intact batch with a higher sequence number, or the segment's end if
-     * there is none. Unless the segment is corrupt, that batch starts exactly at {@code from}.
-     * Intact but misplaced batches are skipped.
+     * there is none. In a healthy segment, that batch starts exactly at {@code from}. In a corrupt
+     * one, the search skips damaged bytes, and intact batches whose sequence number is not higher.
      */
     private int nextBatch(Segment segment, int from) throws IOException {
         if (isLater(from)) return from;
@@ -286,9 +286,9 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails if the oldest segment that the journal still needs is missing. A journal record names
-     * that segment. If the record is lost too, this check passes, and recovery treats the whole log
-     * as lost.
+     * Fails if the oldest segment that the journal still needs is missing. That segment's number
+     * comes from a journal record. If that record is lost too, the check cannot fail, and recovery
+     * treats the whole log as lost.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;
@@ -299,9 +299,9 @@ final class JournalRecovery {
 
     /**
      * Removes the temporary files, torn tail and obsolete segments that a power cut has left. Runs
-     * after all checks have passed. Segments are deleted last: the record that made them obsolete
-     * may be in the last batch, which is surely on disk only after the tail's repair has rewritten
-     * it.
+     * after all checks have passed. Segments are deleted last, because the record that made them
+     * obsolete must be on disk first. That record may be in the last batch, which is known to be
+     * durable only after the repair of the tail has rewritten it.
      */
     private void cleanUp() throws IOException {
         for (String tempFile : tempFiles) disk.delete(tempFile);
@@ -316,8 +316,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Writes the last batch again, because a process that ended before its fsync may have left the
-     * batch only in the page cache. Writes zeros after it, so that no torn byte is ever read.
+     * Rewrites and fsyncs the last intact batch, which may be only in the page cache if the process
+     * died before its fsync. Zeroes the torn bytes after that batch, so that they are never read.
      */
     private void truncateTornTail(Segment last) throws IOException {
         reader.open(last);

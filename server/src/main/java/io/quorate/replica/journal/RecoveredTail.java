@@ -16,7 +16,7 @@ import java.util.List;
  */
 record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
 
-    /** The limit on the entries' bytes, for all groups together; a single entry may be larger. */
+    /** The size limit for the recovered entries of all groups. A single entry may exceed it. */
     static final long BYTES_MAX = 32L << 20;
 
     private static final int READ_BYTES = 4 << 20;
@@ -31,8 +31,8 @@ record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
         var newest = new ArrayDeque<Entry>();
         var lastOfTerms = new ArrayList<LogId>();
         var memberships = new ArrayList<Entry>();
-        // Old entries are dropped from memory, and only a summary of them is kept. Entries above
-        // the Paxos commit index always stay, because that part of the log may have gaps.
+        // To stay within bytesMax, the oldest entries are replaced by a summary. Entries above the
+        // Paxos commit index are always kept, because that part of the log may have gaps.
         long skippable = log.learned().orElse(Long.MAX_VALUE);
         long bytes = 0;
         long next = from;

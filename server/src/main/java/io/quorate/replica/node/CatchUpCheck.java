@@ -75,8 +75,8 @@ public final class CatchUpCheck implements ReadCallback {
         return switch (ring.condition()) {
             case OUTSIDE, LEAVING -> Progress.CAUGHT_UP;
             case SERVING -> {
-                // A row that is too large to merge stays missing until a client resolves its
-                // siblings, so waiting would not help.
+                // If a row is too large to merge, this replica stays behind until a client resolves
+                // the row's siblings. So waiting for it to catch up would not help.
                 boolean isStuck = ring.counts().get(RingStatus.Count.ROWS_TOO_LARGE) > 0;
                 if (peers.stream().anyMatch(RingStatus.Peer::isAhead)) {
                     yield isStuck ? Progress.UNAVAILABLE : Progress.BEHIND;

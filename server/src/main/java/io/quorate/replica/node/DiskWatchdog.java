@@ -17,9 +17,9 @@ final class DiskWatchdog {
     private static final long CHECK_NANOS = 250_000_000;
 
     /**
-     * How many checks in a row must find no completed fsync before the disk counts as stalled.
-     * These checks span one second. That is enough for thousands of ordinary fsyncs, and is half
-     * the timeout of a quorum write.
+     * The disk counts as stalled after this many checks in a row find no completed fsync. The
+     * checks take one second in total. One second is enough for thousands of ordinary fsyncs, and
+     * is half the timeout of a quorum write.
      */
     private static final int MISSED_CHECKS_MAX = 4;
 

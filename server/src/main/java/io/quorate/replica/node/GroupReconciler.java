@@ -113,9 +113,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * The newest version of the keyspace directory that this node has seen. After a restart, the
-     * metadata group replays older versions, which this method ignores. An older version would
-     * recreate deleted groups, and this node has forgotten its Raft votes in those groups.
+     * The newest version of the keyspace directory that this node has seen. Older versions, which
+     * the metadata group replays after a restart, are ignored. They would recreate deleted groups,
+     * which is unsafe because this node has forgotten its Raft votes in those groups.
      */
     public Directory directory() {
         Directory applied = first().state.directory();
@@ -162,10 +162,10 @@ public final class GroupReconciler {
     }
 
     /**
-     * Opens and closes this node's replicas to match each new version of the keyspace directory.
-     * With standby sites, it first waits until the log entry that made the version is covered by
-     * the commit index on disk. Until then, promoting a standby site could still roll that entry
-     * back.
+     * Opens and closes this node's replicas to match each new version of the keyspace directory. If
+     * the cluster has standby sites, it first waits until the commit index on disk reaches the log
+     * entry that changed the directory. Until then, promoting a standby site could still roll that
+     * entry back.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {

@@ -38,8 +38,8 @@ public final class GroupScheduler implements Mailboxes {
     private static final long PASS_NANOS_MAX = 5_000_000;
 
     /**
-     * Even on an overloaded node, each group may have a small share of the node's request limit in
-     * flight. The share is the limit divided by this number.
+     * The node's request limit, divided by this number, is how many requests each group may always
+     * have in flight, even when the node is overloaded.
      */
     private static final int OWN_SHARE_DIVISOR = 200;
 
@@ -303,9 +303,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Each replica
-     * counts as one extra request until it next runs. So the shutdown cannot proceed before every
-     * replica has reported the work that it still owes its peers.
+     * Begins a graceful shutdown, which waits until {@link #requests} is 0. This method adds 1 to
+     * that count for each replica, until the replica next runs. So the shutdown also waits until
+     * every replica has reported the work that it still has to do for its peers.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));
@@ -335,7 +335,7 @@ public final class GroupScheduler implements Mailboxes {
         return requests + requestsElsewhere.getAsInt();
     }
 
-    /** Makes the request count include requests outside the replicas, such as open transactions. */
+    /** Adds requests outside the replicas, such as open transactions, to the request count. */
     void alsoCount(IntSupplier waiting) {
         requestsElsewhere = waiting;
     }

@@ -31,7 +31,7 @@ public final class IncarnationCheck {
             Members members, NodeId node, long incarnation, PeerIncarnations known) {
         Optional<Long> conflict = conflictInLog(members, node, incarnation);
         if (conflict.isPresent()) return conflict;
-        // Record the data directory id locally too: the log entry that has it may yet be truncated.
+        // Also store the incarnation outside the log, because its log entry may yet be truncated.
         Optional<Long> registered = known.register(node, incarnation);
         return logged(members, node).isPresent() ? Optional.empty() : registered;
     }

@@ -68,9 +68,9 @@ public final class LostDiskGuard {
     }
 
     /**
-     * Ends this node's isolation if the wait for unresponsive members has timed out. Without this
-     * timeout, a node with a new data directory would stay isolated until all members have accepted
-     * that directory.
+     * Ends this node's isolation if it has waited long enough for all members to accept its new
+     * data directory. The wait begins when the first member accepts. Without this timeout, one
+     * member that is down would keep the node isolated.
      */
     public void tick(long nowNanos) {
         if (!(status instanceof DataDirStatus.New) || firstAcceptedNanos.isEmpty()) return;
@@ -91,16 +91,16 @@ public final class LostDiskGuard {
         acceptedBy.add(by);
         if (firstAcceptedNanos.isEmpty()) firstAcceptedNanos = Optional.of(nowNanos);
         if (status.equals(new DataDirStatus.Refused(by))) setStatus(new DataDirStatus.New());
-        // A node that joins a running cluster need not wait for more peers to accept its data
-        // directory. That is safe: the node has no vote yet, and gets its log from a leader.
+        // A node that knows no members is joining a running cluster, so one peer's acceptance is
+        // enough. That is safe: the node has no vote yet, and gets its log from a leader.
         if (status instanceof DataDirStatus.New && members.isEmpty())
             setStatus(new DataDirStatus.Unconfirmed());
         confirmIfAllAccepted();
     }
 
     /**
-     * Handles a peer's refusal: the peer knows this node by another data directory. The refusal is
-     * ignored if all members have already accepted the current directory.
+     * Handles a peer that refuses this node because it remembers a different data directory for it.
+     * The refusal is ignored if all members have already accepted this node's current directory.
      */
     public void refused(NodeId by) {
         acceptedBy.remove(by);
@@ -113,8 +113,8 @@ public final class LostDiskGuard {
 
     /**
      * Handles a peer's report that this node was removed from the cluster. If this node's own log
-     * does not show the removal, the node must have lost its disk. The node then stays out of the
-     * cluster. Otherwise, members that also lost their disks could elect it and form a second
+     * does not show the removal, the node must have lost its disk, so it stops taking part. If it
+     * kept taking part, members that also lost their disks could elect it and form a second
      * cluster.
      */
     public void removed(NodeId by) {

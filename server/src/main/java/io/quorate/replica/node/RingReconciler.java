@@ -170,8 +170,8 @@ public final class RingReconciler {
         Directory current = firstGroup.state.directory();
         // Place no replica on a new member until the metadata group has recorded its zone.
         if (!current.zones().equals(groups.zones())) return;
-        // Wait while the local replica has a newer ring version than the metadata group (group 1).
-        // Otherwise that group would give one version number to two ring configurations.
+        // Wait until the metadata group has caught up with the local replica's ring version. A
+        // change made earlier could reuse a version number for a different ring configuration.
         if (aheadOfDirectory(ring).isPresent()) return;
         Directory changed = current.after(command, firstGroup.state.members().orElse(Members.NONE));
         if (firstGroup.engine.view().leads() && changed.version() > current.version())

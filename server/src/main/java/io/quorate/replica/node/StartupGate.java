@@ -40,8 +40,8 @@ public final class StartupGate {
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
-        // The metadata group has just caught up, so a majority of nodes is up. Other groups could
-        // not elect leaders before now, so restart the timeout of the wait for each of them.
+        // The metadata group has just caught up, so a majority of nodes is up. The other groups
+        // could not elect leaders without that majority, so restart their timeouts.
         if (all.get(GroupId.FIRST) == Progress.CAUGHT_UP && caughtUp.add(GroupId.FIRST)) {
             unavailableSinceNanos.clear();
         }

@@ -1,10 +1,10 @@
 package io.quorate.replica.node;
 
 /**
- * Adaptive election timeouts. The slack is extra time that is added to a node's election timeout. A
- * node that is itself delayed cannot tell a slow peer from a dead one, and elections only add load
- * to a busy machine. So the slack grows with the node's own delays and with failed elections, and
- * halves in quiet times. It affects neither leases nor the reaction to closed connections.
+ * Computes the slack: extra time that is added to a node's election timeout. An overloaded node
+ * cannot tell a slow peer from a dead one, and elections only add to its load. So the slack grows
+ * when the node's event loop is delayed or an election fails, and otherwise halves periodically.
+ * The slack affects neither leases nor the reaction to a closed connection.
  */
 final class TimeoutSlack {
 
@@ -61,7 +61,10 @@ final class TimeoutSlack {
         return pauses;
     }
 
-    /** Called when a group's election timeout fires. If it fired recently too, adds more slack. */
+    /**
+     * Called when a group's election timeout fires, {@code lengthNanos} after it last fired. A
+     * short interval means that the last election failed, so this lengthens the election timeout.
+     */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

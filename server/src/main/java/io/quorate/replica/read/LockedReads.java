@@ -27,8 +27,8 @@ final class LockedReads implements Timed {
     static final long BARRIER_NANOS = 20_000_000;
 
     /**
-     * The most read barriers to send at once. The oldest blocked reads go first. A barrier asks the
-     * leader to delay new transaction locks on a read's keys.
+     * A read barrier asks the leader to delay new transaction locks on a blocked read's keys. At
+     * most this many barriers are sent at once, for the reads that have waited longest.
      */
     private static final int BARRIERS_MAX = 16;
 

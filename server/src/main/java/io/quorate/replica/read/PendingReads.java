@@ -19,8 +19,8 @@ import java.util.function.LongConsumer;
 final class PendingReads {
 
     /**
-     * The longest total wait until a read index is applied, about the clients' timeout. After that
-     * the caller is gone, and the read would only occupy a request slot.
+     * How long a read may wait in total until its read index is applied. This is about the clients'
+     * timeout: a read that waited longer would have no caller, and only occupy a request slot.
      */
     static final long WAIT_NANOS_MAX = 5_000_000_000L;
 
@@ -40,7 +40,7 @@ final class PendingReads {
      * Registers the reads of one event loop iteration, which share a read index request.
      *
      * @param ticket the id of that request
-     * @param nowNanos a time before the read index was requested from any member
+     * @param nowNanos a time taken before that request was sent to any member
      */
     void requested(long ticket, long nowNanos, List<ReadCallback> callbacks) {
         requested.put(ticket, new Batch(nowNanos, callbacks));
@@ -52,7 +52,7 @@ final class PendingReads {
         if (batch != null) confirmed.add(new Confirmed(index, batch));
     }
 
-    /** Fails the reads whose read-index request (this ticket) was refused. Returns how many. */
+    /** Fails the reads of the refused ReadIndex request with this id. Returns their count. */
     int refused(long ticket, Failure failure) {
         Batch batch = requested.remove(ticket);
         return batch == null ? 0 : fail(batch.callbacks(), failure);

@@ -33,9 +33,9 @@ public final class ReadQueue implements Timed {
     private long lastTicket;
 
     /**
-     * The state contains every write that was acknowledged before this local monotonic time. The
-     * time is when this node requested its latest read index that is now applied; empty if there is
-     * none.
+     * The state contains every write that was acknowledged before this local monotonic time. When a
+     * read index has been applied, this becomes the time at which this node requested that index.
+     * Empty until then.
      */
     private OptionalLong freshAsOfNanos = OptionalLong.empty();
 
@@ -59,7 +59,7 @@ public final class ReadQueue implements Timed {
         return locked.size() > 0;
     }
 
-    /** Serves the reads that have waited for locks which are gone now. */
+    /** Serves the reads that were blocked by locks, if those locks are now released. */
     public void retryLocked() {
         locked.retry();
     }

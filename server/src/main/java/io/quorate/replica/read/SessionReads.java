@@ -145,9 +145,9 @@ final class SessionReads {
     }
 
     /**
-     * Fails the reads, up to number {@code lastOfRound}, that still wait although their read index
-     * is applied. This replica is up to date, yet it lacks the minimum revision that each read
-     * demands. So that revision is from another cluster, or a restore or failover lies in between.
+     * Fails the reads numbered up to {@code lastOfRound} that still wait after their read index was
+     * applied. This replica is now up to date, yet it lacks the revision that these reads demand.
+     * So that revision is from another cluster, or from the other side of a restore or failover.
      */
     private void failUnreachable(long lastOfRound) {
         Floor here = server.position().reached();

@@ -13,7 +13,7 @@ public final class SingleMemberReads {
 
     private final EngineView engine;
 
-    /** The last entry that this member may have applied before its restart. */
+    /** An upper bound on the last log index that this member applied before its restart. */
     private long mayBeVisibleIndex = Long.MAX_VALUE;
 
     public SingleMemberReads(EngineView engine) {
@@ -21,9 +21,9 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Records the last log index when this member first becomes leader after it starts. That index
-     * is an upper bound on what the member applied before its restart. It cannot be recorded
-     * sooner, because a Paxos member learns where the log ends only when it leads.
+     * Records the last log index when this member first becomes leader after a start. The member
+     * cannot have applied anything beyond that index before it restarted. The index is not known
+     * sooner, because a Paxos member learns where the log ends only when it becomes leader.
      */
     public void turnEnds() {
         if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {
@@ -32,9 +32,10 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Whether the applied state includes every write that any client may have seen. Always false if
-     * the group ever had another member. Even a removed member receives entries for a while, and
-     * may show them to clients before this node has applied them.
+     * Whether the applied state is sure to include every write that a client may have seen. Always
+     * false if the group ever had another member, even one that is now removed. A removed member
+     * still receives entries for a while, and may show them to clients before this node applies
+     * them.
      */
     public boolean hasAllVisibleEntries(long appliedIndex) {
         Members members = engine.members();

@@ -3,13 +3,14 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Alarm;
 
 /**
- * A token bucket that limits bytes per second. It holds at most a tenth of a second's tokens, so no
- * large burst follows a pause. One request may overdraw the bucket, and the next then waits for the
- * refill.
+ * A token bucket that limits bytes per second. Its capacity is a tenth of a second's tokens, or a
+ * given minimum, so no large burst follows a pause. One request may overdraw the bucket, and the
+ * next then waits for the refill.
  *
- * <p>Groups may share a bucket. A group waits only until the bytes spent up to its own last request
- * are refilled, so the groups take turns. One event loop owns all limiters of a bucket, but any
- * thread may call {@link #another}.
+ * <p>Several groups may share a bucket, each through its own limiter. A group waits only until the
+ * bucket has earned back what it owed just after that group's last request. Later requests of other
+ * groups do not prolong the wait, so the groups take turns. One event loop owns all limiters of a
+ * bucket, but any thread may call {@link #another}.
  */
 public final class ByteRateLimiter {
 

@@ -14,8 +14,8 @@ public final class NearbySource {
 
     /**
      * Staggers a site's members, so that they do not all fetch a snapshot from another site at
-     * once. The site's first member accepts a remote snapshot only after it was offered this many
-     * more times. The second member waits twice as long, and so on.
+     * once. The site's first member waits this many intervals between snapshot offers before it
+     * accepts such an offer. The second member waits twice as long, and so on.
      */
     private static final int OFFERS_PER_RANK = 4;
 
@@ -25,7 +25,7 @@ public final class NearbySource {
      */
     private static final int PREPARING_SILENCES = 3;
 
-    /** The assumed worst-case rate at which a member of this site reads and hashes a snapshot. */
+    /** The lowest assumed rate at which a peer in this site reads and hashes a snapshot. */
     private static final long PREPARING_BYTES_PER_SECOND_MIN = 8 << 20;
 
     private final SnapshotLimits limits;
@@ -33,7 +33,7 @@ public final class NearbySource {
     private OptionalLong offeredNanos = OptionalLong.empty();
     private OptionalLong preparingNanos = OptionalLong.empty();
 
-    /** The log index of the last snapshot from another site that this node stopped deferring. */
+    /** The log index of the last snapshot from another site whose offer waited its full time. */
     private long admittedIndex = -1;
 
     public NearbySource(SnapshotLimits limits) {
@@ -44,9 +44,9 @@ public final class NearbySource {
      * Records that a member of this site is preparing a snapshot for this node. This node then
      * defers snapshot offers from other sites for longer.
      *
-     * <p>Once an offer has waited its full time, this method does nothing until this node has
-     * caught up past that offer's snapshot. Otherwise a stuck member could delay every offer until
-     * the leader has trimmed the log entries that follow the offered snapshot.
+     * <p>Once such an offer has waited its full time, calls are ignored until this node's commit
+     * index passes the offered snapshot. Otherwise a stuck member could delay every offer so long
+     * that the leader no longer has the log entries that follow the offered snapshot.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);

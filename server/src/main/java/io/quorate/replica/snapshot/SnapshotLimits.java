@@ -29,7 +29,7 @@ public record SnapshotLimits(
         long retentionNanos,
         int corruptFilesMax) {
 
-    /** The usual limits, at 64 MiB a second. */
+    /** The default limits, with a transfer rate of 64 MiB per second. */
     public static SnapshotLimits defaults() {
         return atRate(64L << 20);
     }

@@ -115,9 +115,9 @@ public final class SnapshotReceiver {
 
     /**
      * Whether a snapshot offer must wait, for disk space or for the current transfer. An offer
-     * replaces the current transfer only if that transfer's sender has gone silent. A rate-limited
-     * sender repeats its offer, and so does not count as silent. An older snapshot never replaces a
-     * newer one; otherwise two slow senders could preempt each other forever.
+     * replaces the current transfer only if that transfer's sender has gone silent. A sender that
+     * is just rate-limited keeps repeating its offer, to show that it is alive. An older snapshot
+     * never replaces a newer one; otherwise two slow senders could preempt each other forever.
      */
     private boolean mustWait(long nowNanos, Manifest offered) {
         return switch (phase) {
@@ -354,8 +354,9 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Deletes a partly received snapshot, left by a restart or a lost sender, once this node is
-     * catching up from the log instead. Until then the next transfer may reuse its files.
+     * Deletes a partly received snapshot once this node is catching up from the log instead. A
+     * restart or a sender's timeout can leave one behind. It is kept until then, because the next
+     * transfer may reuse its files.
      */
     private void dropLeftovers() {
         if (commitAtStart < 0) commitAtStart = owner.commitIndex();

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
  */
 final class LagProbe implements ReadCallback {
 
-    /** The most measurements that may wait for the disk, in case it hangs. */
+    /** Limits the queue of lag measurements that wait for the disk, in case the disk hangs. */
     private static final int PENDING_MAX = 16;
 
     private record Reading(long askedNanos, long index) {}

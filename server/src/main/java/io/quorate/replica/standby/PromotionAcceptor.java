@@ -147,8 +147,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // A node that has promised to join a site promotion must not lead. If it is a group's only
-        // voter, it would never step down. So restart it: after a restart it does not campaign.
+        // A node that has promised a ballot for a site promotion must stop leading. A group's only
+        // voter never steps down by itself, so restart the node. It will not campaign afterwards.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

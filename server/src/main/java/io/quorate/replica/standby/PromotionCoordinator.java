@@ -36,7 +36,7 @@ final class PromotionCoordinator {
 
     /**
      * How many heartbeat periods to wait for the remaining nodes once a majority has responded. The
-     * promotion removes nodes that respond later.
+     * promotion removes the nodes that have not responded by then.
      */
     private static final int GRACE_PERIODS = 6;
 
@@ -162,7 +162,7 @@ final class PromotionCoordinator {
         return voters;
     }
 
-    /** The accepted plan with the highest ballot, which Paxos requires to be proposed again. */
+    /** The accepted plan with the highest ballot. As in Paxos, it must be proposed again. */
     private Optional<PromotionPlan> binding() {
         return replies.values().stream()
                 .flatMap(reply -> reply.state().vote().stream())

@@ -32,10 +32,10 @@ public record PromotionRequest(
     /**
      * What data survives the promotion of a standby site to primary.
      *
-     * @param lagMillis for each group, all writes older than this are kept; empty if unknown
+     * @param lagMillis each group's replication lag; older writes are kept. Empty if unknown
      * @param lastRevisions for each group, the last revision that is kept; absent if unknown
-     * @param torn the groups affected by transactions that survive only in part
-     * @param wasChosen whether an earlier request had already chosen the plan
+     * @param torn the groups affected by cross-group transactions that survive only in part
+     * @param wasChosen whether an earlier promotion request had already chosen {@code plan}
      */
     public record Result(
             PromotionPlan plan,

@@ -55,9 +55,9 @@ final class RelayRouter {
         long dueNanos = Long.MIN_VALUE;
 
         /**
-         * Queues a message. If an equal message is already queued for another node, adds the
-         * receiver to the queued message instead, unless that would reorder the receiver's
-         * messages.
+         * Queues a message. If an equal message is already queued for another node, adds {@code
+         * receiver} to that message's receivers instead, unless this would change the order in
+         * which {@code receiver} gets its messages.
          */
         void share(GroupId group, NodeId receiver, PeerMessage message) {
             for (Relayed.Item item : latest().reversed()) {
@@ -112,8 +112,8 @@ final class RelayRouter {
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
     /**
-     * When this node learned that a receiver's messages had reached the relay node. Covers only
-     * receivers that have not yet acknowledged their messages.
+     * For each receiver, the time when this node learned that the relay node had got the messages
+     * for that receiver. Covers only receivers that have not yet acknowledged those messages.
      */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 

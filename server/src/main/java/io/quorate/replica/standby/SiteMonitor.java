@@ -93,8 +93,8 @@ final class SiteMonitor {
         long sentNanos = echo.sent().nanos();
         peer.echoedNanos = Math.max(peer.echoedNanos, sentNanos);
         long leaseEndNanos = sentNanos + (long) (TRUSTED_SHARE * echo.grantNanos());
-        // Ignore a lease from a peer that knows a newer assignment of nodes to sites. This node's
-        // idea of a site's majority may be out of date.
+        // Ignore the peer's lease if the peer knows a newer assignment of nodes to sites. With its
+        // older assignment, this node might count a site's majority wrongly.
         if (peer.last.sitesVersion() <= context.sites().version())
             peer.leaseEndNanos = Math.max(peer.leaseEndNanos, leaseEndNanos);
         long echoedNanos = sentNanos + (long) (TRUSTED_SHARE * echo.heldNanos());
@@ -121,8 +121,9 @@ final class SiteMonitor {
     }
 
     /**
-     * The earliest-expiring of the leases that this node needs in order to serve. It needs one from
-     * a majority of each site. Empty if the standby timeout is off or there is only one site.
+     * To serve requests, this node needs leases from a majority of the members of each site.
+     * Returns the lease of the site whose majority expires first. Empty if the standby timeout is
+     * off or there is only one site.
      */
     Optional<Lease> lease() {
         Sites sites = context.sites();
@@ -144,8 +145,8 @@ final class SiteMonitor {
     }
 
     /**
-     * Whether all leases that this node has granted in its heartbeats have expired. Until then, it
-     * must not support a site promotion.
+     * Whether all leases that this node has granted in its heartbeats have expired. Until they
+     * have, this node must not take part in promoting a standby site.
      */
     boolean haveGrantsEnded(long nowNanos) {
         return nowNanos >= grantEndNanos;

@@ -20,9 +20,9 @@ public record StandbyConfig(
     public static final long PERIOD_NANOS = 500_000_000;
 
     /**
-     * The shortest standby timeout, in heartbeat periods. A lease that one site grants to another
-     * lasts for the standby timeout. Up to two periods of it may have passed when the lease
-     * arrives, so the timeout must be well above two periods.
+     * The shortest allowed standby timeout, in heartbeat periods. The standby timeout is the
+     * duration of the leases that sites grant each other. A lease may already be two periods old
+     * when it arrives, so it must last much longer than that.
      */
     public static final int TIMEOUT_PERIODS_MIN = 6;
 

@@ -140,7 +140,10 @@ public final class StandbyDriver {
         return site().fence().map(Failure.Fenced::why);
     }
 
-    /** Whether an epoch is newer than this node's, so that the node may have missed a promotion. */
+    /**
+     * Whether this node may have missed a site promotion: the cluster has several sites, and the
+     * given epoch is newer than this node's.
+     */
     public boolean isBefore(long epoch) {
         return epoch > context.first().state().epoch() && context.sites().areSeveral();
     }

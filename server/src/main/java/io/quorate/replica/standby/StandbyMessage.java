@@ -58,7 +58,10 @@ public sealed interface StandbyMessage extends PeerMessage {
         }
     }
 
-    /** Tells the original sender that its relayed messages have arrived. */
+    /**
+     * A node's acknowledgement that it received messages sent through a relay, the node that
+     * forwards messages within its site. Goes to the node that first sent the messages.
+     */
     record Delivered() implements StandbyMessage {
 
         @Override
@@ -83,7 +86,7 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** Asks a node for its status, as a {@link Reply}. Changes nothing. */
     record Inspect(long epoch) implements Request {}
 
-    /** Phase 1 of Paxos: the node freezes its logs, and promises a ballot. */
+    /** Paxos phase 1 of a site promotion: the node freezes its logs and promises a ballot. */
     record Freeze(long epoch, PromotionState.Ballot ballot) implements Request {}
 
     /** Phase 2 of Paxos: asks the node to accept a promotion plan. */

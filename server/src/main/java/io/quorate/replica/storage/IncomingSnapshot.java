@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A snapshot that is being received, in its own directory. Each file is named by its hash, with the
- * suffix {@code .part} until it is complete, checked and durable. So data that arrived before a
- * restart, or for another snapshot, can be reused.
+ * A snapshot that is being received, in its own directory. Each file is named by its hash, so files
+ * that arrived before a restart, or for another snapshot, can be reused. A name has the suffix
+ * {@code .part} until the file is complete, checked and durable.
  */
 final class IncomingSnapshot {
 
@@ -162,7 +162,7 @@ final class IncomingSnapshot {
         directory.syncDirectory();
     }
 
-    /** After the install, deletes the received files that are named by their content hash. */
+    /** Deletes the received files' temporary, hash-based names, once the snapshot is installed. */
     static void removeHashNames(Disk directory) throws IOException {
         for (Disk.Name found : directory.list()) {
             if (found.isFile() && isHashName(found.name())) directory.delete(found.name());

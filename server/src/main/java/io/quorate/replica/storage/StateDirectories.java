@@ -69,8 +69,8 @@ public final class StateDirectories implements AutoCloseable {
             }
             IncomingSnapshot.removeHashNames(disk.directory(StateNames.state(number)));
             var directories = new StateDirectories(disk, stores, kind, number, live);
-            // Sync even an existing marker file, which names the live state directory. The process
-            // that created it may have ended before its fsync.
+            // A marker file names the live state directory. If the marker already exists, sync its
+            // directory anyway: the process that created the marker may have died before its fsync.
             if (isNew) directories.mark(number);
             else disk.root().syncDirectory();
             for (Disk.Name name : disk.root().list()) directories.deleteIfOld(name);
@@ -174,8 +174,8 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
-     * Writes a chunk. Returns how many bytes of the file are here now; 0 if the file was complete
-     * but corrupt.
+     * Writes a chunk of one file of an incoming snapshot. Returns how many bytes of that file this
+     * node now has. Returns 0 if the chunk completed the file, but the file proved corrupt.
      */
     public long write(Bytes snapshot, int file, long offset, Bytes content) throws IOException {
         return pending(snapshot).write(file, offset, content);

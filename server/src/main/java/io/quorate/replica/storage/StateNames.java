@@ -10,9 +10,9 @@ import java.util.OptionalLong;
  * The names on a {@link StateDisk}: {@code state-N} is a state's directory, {@code state-N.live} an
  * empty file that marks it as complete, and {@code checkpoint-N} a copy that is being sent.
  *
- * <p>Inside a state's directory, the empty file {@code installed-N} records the index of the
- * snapshot that the state was installed from. A row cannot record that, because all rows come from
- * the sender.
+ * <p>If a state was installed from a snapshot, its directory has an empty file {@code installed-N},
+ * where N is the snapshot's log index. This is a file and not a row of the store, because the store
+ * is an exact copy of the snapshot sender's.
  */
 final class StateNames {
 

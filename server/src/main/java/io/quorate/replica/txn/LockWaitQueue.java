@@ -57,7 +57,7 @@ public final class LockWaitQueue {
     static final long PLACE_NANOS = 1_500_000_000;
 
     /**
-     * A waiting write, or a blocked read that holds back new locks on its keys.
+     * A write or read that waits for locks. A waiting read delays new locks on its keys.
      *
      * @param write empty for a read
      */
@@ -173,7 +173,7 @@ public final class LockWaitQueue {
         return Stream.concat(queued, arrived.stream()).toList();
     }
 
-    /** Sets the alarm: to now if a lock may have been released, else to the earliest timeout. */
+    /** Schedules a queue scan: now if a lock may have been freed, else at the first timeout. */
     public void arm(Alarm alarm, boolean knowsAllLocks) {
         if (waiting.isEmpty()) return;
         if (hasChanged || seenVersion != state.txns().version() || knewAllLocks != knowsAllLocks)

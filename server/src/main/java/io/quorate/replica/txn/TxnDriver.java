@@ -53,7 +53,7 @@ public final class TxnDriver {
     /** How much memory the transactions of all groups may take before new ones are refused. */
     private static final long OPEN_BYTES_MAX = 16 << 20;
 
-    /** Each transaction is charged at least this much memory, so at most 2,048 can be open. */
+    /** The least memory charged per transaction, so at most 2,048 fit in OPEN_BYTES_MAX. */
     private static final long TXN_BYTES_MIN = 8 << 10;
 
     /** The most bytes of transaction results that one run of the driver reads from the store. */
@@ -79,7 +79,7 @@ public final class TxnDriver {
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /** The steps that ended since the last tick. None is proposed again until the next tick. */
+        /** The commit protocol steps applied or failed in this tick. Retries wait for the next. */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -125,8 +125,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Creates the write that begins a transaction, which the caller must post to the coordinator
-     * group.
+     * Creates the write that begins a cross-group transaction. The caller must post that write to
+     * the coordinator group.
      *
      * @param write a valid {@link Command.MultiTxn}, possibly wrapped with a client's sequence
      *     number or a user. Its callback gets the outcome when the transaction is complete
@@ -150,8 +150,8 @@ public final class TxnDriver {
 
     /**
      * Stops a group from starting cross-group transactions on this node for a time. Replaces any
-     * earlier pause. Returns the number of incomplete transactions that the group coordinates. That
-     * number is one higher if any transactions still wait for their first log entry to be applied.
+     * earlier pause. Returns the number of incomplete transactions that the group coordinates. New
+     * transactions whose first log entry is not applied yet count as one in total.
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -420,7 +420,7 @@ public final class TxnDriver {
             group.ended.add(name);
         }
 
-        /** A prepare step waits for its locks only while its transaction is undecided. */
+        /** Always true, except for a prepare step whose transaction is already decided or gone. */
         @Override
         public boolean mayPropose() {
             return name.kind() != Command.Prepare.class

@@ -134,7 +134,7 @@ final class TxnPlanner {
                 || hasEnded.test(group);
     }
 
-    /** Whether a transaction is aborted, or all groups have finished it. */
+    /** Whether a transaction is aborted, or is committed and finished by all its groups. */
     boolean isComplete(Transaction txn) {
         return txn.isAborted()
                 || (txn.isCommitted()
@@ -183,8 +183,8 @@ final class TxnPlanner {
      * per coordinator. Only the coordinator finishes a transaction: a participant never aborts by
      * itself, however long the coordinator is silent.
      *
-     * @param worthIt whether dropping a record is worth a log entry. If any record passes this
-     *     test, the entry drops the records of all finished transactions with the same coordinator
+     * @param worthIt whether dropping a record justifies a log entry. Once one record does, the
+     *     entry drops the records of all of that coordinator's finished transactions
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();

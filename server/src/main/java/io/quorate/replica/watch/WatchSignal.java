@@ -7,7 +7,7 @@ import java.util.List;
 /** A signal to a group's watch hub, which handles it in the next event loop turn. */
 public sealed interface WatchSignal {
 
-    /** A watch's sink is ready again. */
+    /** A watch's receiver can accept events again. */
     record Ready(long watch) implements WatchSignal {}
 
     /** The client wants to know how far its watch is, even if there are no events. */

@@ -99,8 +99,8 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Splits a counter's sum into the increments (powers of 4) that make it up, listing each as
-     * often as it was counted. Input that is not a single number is returned unchanged.
+     * Splits a counter's sum into its increments, each of which added a different power of 4. An
+     * increment counted twice is listed twice. Returns the input if it is not a single number.
      */
     private static List<String> amounts(List<String> values) {
         if (values.size() != 1 || !values.getFirst().matches("[0-9]{1,19}")) return values;
@@ -125,9 +125,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Whether a counter read may legally include increments that the given delete removed. The read
-     * may do so if it may have seen an increment, or another delete, that is concurrent with the
-     * given delete. Such a concurrent write can bring back a replica's old count.
+     * Whether a counter read may legally include increments that the given delete removed. An
+     * increment or another delete that is concurrent with this delete can bring back a replica's
+     * old count. So the answer is yes if the read may have seen such a concurrent write.
      */
     private boolean isOverruled(Access delete, Access read) {
         if (!isCounter) return false;

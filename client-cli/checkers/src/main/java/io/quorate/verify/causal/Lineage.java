@@ -45,9 +45,9 @@ final class Lineage {
     }
 
     /**
-     * The values known to be overwritten once this operation is done. If the operation saw a value,
-     * they include every value that this one replaced, directly or indirectly. If the operation is
-     * a write, they also include the values that it saw.
+     * The values known to be overwritten once this operation is done. For each value that the
+     * operation saw, the result has all older values that it replaced, directly or indirectly. A
+     * write also overwrites the values that it saw, so for a write the result has those too.
      */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());
@@ -55,7 +55,11 @@ final class Lineage {
         return gone;
     }
 
-    /** Returns a test of whether this read is consistent with having seen an earlier operation. */
+    /**
+     * Returns a test of whether this read could have seen a given earlier operation. The test fails
+     * if the read returned a value that the operation knew to be replaced. It also fails if the
+     * read lacks a value that the operation stored or returned, and no write explains the absence.
+     */
     Predicate<Access> knownTo(Access read) {
         BitSet returned = live(read);
         BitSet explained = replaced(read);

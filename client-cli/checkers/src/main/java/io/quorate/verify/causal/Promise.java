@@ -3,9 +3,10 @@ package io.quorate.verify.causal;
 import java.util.Locale;
 
 /**
- * The guarantees of a quorum keyspace. A read <em>reflects</em> an earlier operation if two things
- * hold. The read returns no value that the operation saw as overwritten. And it returns every value
- * that the operation read or wrote, unless another write has replaced that value.
+ * The guarantees of a quorum keyspace. Some require a read to <em>reflect</em> an earlier
+ * operation, which means two things. First, the read returns no value that the earlier operation
+ * knew to be overwritten. Second, it returns every value that the earlier operation read or wrote,
+ * unless another write has replaced that value.
  */
 public enum Promise {
     /** A read returns only values that were put, and never both a value and its replacement. */
@@ -30,8 +31,8 @@ public enum Promise {
      * Whether this consistency guarantee requires {@code read} to reflect {@code other}, an
      * earlier, completed operation on the same key.
      *
-     * @param observedNanos the start time of the latest put that {@code other}'s session made and
-     *     that the reader's session may have seen
+     * @param observedNanos the start time of the latest put that the reading session has seen from
+     *     the session of {@code other}
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -21,7 +21,7 @@ record Transaction(Operation operation, List<Step> steps) {
 
         record Appends(String key, String element) implements Step {}
 
-        /** Reads a list. A transaction with an unknown outcome has no such steps. */
+        /** A read of a list. Left out if the transaction's outcome is unknown. */
         record Reads(String key, List<String> elements) implements Step {}
     }
 
@@ -60,7 +60,7 @@ record Transaction(Operation operation, List<Step> steps) {
                 .toList();
     }
 
-    /** The reads that are this transaction's first access to their list. */
+    /** The reads of lists that this transaction had not yet read or appended to. */
     List<Step.Reads> readsOfOthers() {
         Set<String> used = new HashSet<>();
         List<Step.Reads> reads = new ArrayList<>();

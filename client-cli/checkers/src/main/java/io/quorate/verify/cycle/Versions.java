@@ -128,8 +128,8 @@ final class Versions {
     }
 
     /**
-     * Whether a transaction's first read of a list shows elements of other transactions, followed
-     * by exactly its own appends so far.
+     * Checks a transaction's first read of a list. The list must end with exactly the elements that
+     * this transaction has appended so far. All earlier elements must come from other transactions.
      */
     private static boolean isOthersAndThen(
             Transaction transaction, String key, List<String> elements, List<String> own) {
@@ -180,8 +180,8 @@ final class Versions {
                 }
             }
             for (Step.Reads read : reader.readsOfOthers()) {
-                // Check each acknowledged append against the first later read only. Other checks
-                // make sure that the reads agree with each other.
+                // An acknowledged append must appear in the first read that began after it. Later
+                // reads are covered by the checks that compare reads with each other.
                 Map<String, Operation> missing = due.remove(read.key());
                 if (missing == null) continue;
                 read.elements().forEach(missing::remove);

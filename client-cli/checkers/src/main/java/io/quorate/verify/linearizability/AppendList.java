@@ -39,7 +39,7 @@ public final class AppendList implements Model<AppendList.Prefix> {
         this.longest = longest;
     }
 
-    /** The model of a list with these operations. */
+    /** Creates the model for checking these operations on one list. */
     public static AppendList of(List<Operation> operations) {
         List<String> longest = List.of();
         for (Operation operation : operations) {
@@ -114,7 +114,7 @@ public final class AppendList implements Model<AppendList.Prefix> {
     }
 
     /**
-     * A write with an unknown outcome can always be dropped from the history if no read shows its
+     * Always true: the checker may drop an append with an unknown outcome if no read shows its
      * element. A read returns the whole list, so an append has no other visible effect.
      */
     @Override

@@ -26,8 +26,8 @@ public final class Linearizability {
     public static final long STEPS_MAX_DEFAULT = 2_000_000;
 
     /**
-     * The factor by which the step limit grows for the second search of a key. That search runs if
-     * the first hits the limit, and uses narrower time intervals for the operations.
+     * If the search of a key hits the step limit, a second search runs with this many times the
+     * limit. The second search narrows the time interval in which each operation can take effect.
      */
     private static final int NARROWED_STEPS = 4;
 
@@ -67,12 +67,12 @@ public final class Linearizability {
     }
 
     /**
-     * Checks with the given step limit, and searches a key twice if needed. If the first search
-     * reaches the limit, a second one runs longer, on operations with narrower time intervals. The
-     * second search can only prove the key linearizable; if it does not, the verdict stays
+     * Checks each key with the given step limit. If a key's search reaches the limit, the key is
+     * searched again with a higher limit, after each operation's time interval has been narrowed.
+     * That second search can prove the key linearizable. Any other result leaves the verdict
      * undecided.
      *
-     * @param places returns a function that shortens an operation's interval between call and
+     * @param places returns a function that narrows an operation's interval between call and
      *     response; called only if a key needs the second search
      */
     public static Verdict check(

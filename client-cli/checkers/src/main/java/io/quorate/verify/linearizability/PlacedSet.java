@@ -2,8 +2,9 @@ package io.quorate.verify.linearizability;
 
 /**
  * A bit set of the operations that the search has linearized. The search goes roughly in invocation
- * order, so the set is mostly ones followed by zeros. Its compact form, for storing and comparing,
- * is the number of leading all-ones words plus the remaining words, without trailing zero words.
+ * order, so the set is mostly ones followed by zeros. It is therefore stored and compared in a
+ * compact form: the leading 64-bit words of all ones are replaced by their count, and the trailing
+ * words of all zeros are dropped.
  */
 final class PlacedSet {
 

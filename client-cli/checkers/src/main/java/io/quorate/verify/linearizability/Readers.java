@@ -47,8 +47,9 @@ final class Readers<S> {
     }
 
     /**
-     * Whether moving from state {@code before} to {@code after} is a dead end for the search. That
-     * is so if {@code before} can never recur, but an operation not yet linearized must observe it.
+     * Whether the step from state {@code before} to {@code after} is a dead end for the search. It
+     * is a dead end if an operation that is not yet linearized must still read {@code before}, and
+     * that state can never occur again.
      */
     boolean areLeftBehind(S before, S after) {
         if (before.equals(after)) return false;

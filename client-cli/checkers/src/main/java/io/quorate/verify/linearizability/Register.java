@@ -41,9 +41,9 @@ public final class Register implements Model<Cell> {
     }
 
     /**
-     * A compare-and-set register that compares values and revisions.
+     * Creates the model of one key as a compare-and-set register with a value and a revision.
      *
-     * @param operations all operations on the key; their responses reveal the revisions of writes
+     * @param operations all operations on the key; their responses show which revision a write got
      */
     public static Register ofRevisions(List<Operation> operations) {
         Set<String> writtenOnce = writtenOnce(operations);

@@ -237,11 +237,11 @@ final class Search<S> {
     }
 
     /**
-     * Whether the search can skip placing {@code next} right after {@code open}, a write with an
-     * unknown outcome. It can if {@code next} is also valid without {@code open}, and either
-     * overwrites {@code open} or commutes with it. The search then reaches the same state by
-     * placing {@code next} first. Two commuting writes that both have unknown outcomes are tried
-     * only in the order of their invocation.
+     * Whether the search can skip the order "{@code open}, then {@code next}", where {@code open}
+     * is a write with an unknown outcome. It can if placing {@code next} first reaches the same
+     * state. That is so if {@code next} is valid without {@code open}, and either overwrites {@code
+     * open} or commutes with it. If two commuting writes both have unknown outcomes, only the order
+     * in which they were invoked is tried.
      */
     private boolean couldPrecede(int open, int next, S after) {
         steps++;
@@ -271,7 +271,7 @@ final class Search<S> {
         state = after;
     }
 
-    /** Backtracks over the last placed operation, and returns its entry in {@link #order}. */
+    /** Pops the last operation off the linearization {@link #order}, and returns that entry. */
     private int undo() {
         remember();
         int operation = order[--depth];
@@ -313,7 +313,7 @@ final class Search<S> {
         return longestTail;
     }
 
-    /** The state after the longest order that the search has found. */
+    /** The state at the end of the longest partial linearization that the search has found. */
     S longestState() {
         return longestState;
     }

@@ -47,7 +47,7 @@ public final class FenceOrder {
         return value(operation).startsWith(ENDED);
     }
 
-    /** Checks a history that has only the writes under one lock. */
+    /** Checks a history. It must contain only writes, all guarded by the same lock. */
     public static Verdict check(History history) {
         List<Operation> writes = new ArrayList<>(history.only(Operation::isOk).operations());
         writes.sort(Comparator.comparingLong(Operation::revision));

@@ -14,19 +14,21 @@ import java.util.Map;
 
 /**
  * Speeds up the linearizability search by giving the operations non-overlapping time intervals, in
- * the order of their revisions. A write comes before the reads at its revision. A write with an
- * unknown revision gets an interval with no end. That interval starts after all operations that
- * completed before the write was called. The search then only has to order such writes.
+ * the order of their revisions. A write comes before the reads at its revision.
+ *
+ * <p>The exception is a write whose revision is unknown. Its interval starts after all operations
+ * that completed before the write was called, and never ends. These writes are the only operations
+ * that the search still has to put in order.
  *
  * <p>Use this only for a history whose revisions agree with real time. Then an order that is valid
- * for the narrowed operations is also valid for the original operations.
+ * for the new intervals is also valid for the original ones.
  */
 final class IntervalNarrower {
 
     /**
-     * An operation's sort key: a revision, then a rank. The write that created the revision has
-     * rank 0, and a read at that revision has rank 1. A write whose revision is unknown gets rank
-     * 2, and the highest revision that any client saw before the write began.
+     * An operation's sort key: a revision, then a rank. Within a revision, the write that created
+     * it has rank 0, and reads have rank 1. A write whose revision is unknown has rank 2, and is
+     * sorted under the highest revision that any client had seen before that write began.
      */
     private record Place(int id, long revision, int rank) {}
 

@@ -30,7 +30,7 @@ final class Placement {
     private final List<Operation> completed;
     private final Map<Stored, Operation> unknownPuts;
 
-    /** Each operation whose revision exceeds all returned before it, keyed by completion time. */
+    /** The operations that returned a new highest revision, keyed by completion time. */
     private final NavigableMap<Long, Operation> highest = new TreeMap<>();
 
     Placement(History history) {

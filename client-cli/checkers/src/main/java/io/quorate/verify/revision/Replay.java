@@ -45,7 +45,7 @@ final class Replay {
         }
     }
 
-    /** Replays in revision order: each write, then the reads that saw it, in history order. */
+    /** Replays by revision. At each one, writes come first, then reads in history order. */
     void run() {
         if (!unplaced.isEmpty()) findLongestLists();
         List<Operation> placed = new ArrayList<>();
@@ -59,8 +59,8 @@ final class Replay {
     }
 
     /**
-     * Finds the longest value that was read for each list. That value shows the positions of
-     * appends whose outcome is unknown.
+     * Finds, for each list, the longest version that any read returned. That version shows where in
+     * the list the appends with an unknown outcome took effect.
      */
     private void findLongestLists() {
         for (Operation operation : placement.completed()) {
@@ -105,10 +105,10 @@ final class Replay {
     }
 
     /**
-     * Whether the linearizability search should judge a response that this replay cannot explain.
+     * Whether to leave a response that this replay cannot explain to the linearizability search.
      * True if the key has conditional puts with unknown outcomes, because one replay cannot decide
-     * which of them took effect. The exception is a get whose result no write can explain. The
-     * replay judges such a get itself, because the search skips non-linearizable reads.
+     * which of them took effect. But always false for a get whose result matches no possible write.
+     * The replay must report such a get itself, because the search skips non-linearizable reads.
      */
     private boolean isDoubtful(Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Get get && !mayShow(operation, get, response, upTo)) {
@@ -178,9 +178,9 @@ final class Replay {
     }
 
     /**
-     * Whether the write {@code unknown}, whose outcome is unknown, may have taken effect before
-     * {@code operation}. The write needs an unused revision after the key's last change and no
-     * later than {@code upTo}.
+     * Whether the write {@code unknown} may have taken effect before {@code operation}. The write's
+     * outcome is unknown, so it needs a revision that no known write has. That revision must be
+     * after the key's last change, and at most {@code upTo}.
      */
     private boolean canPrecede(Operation unknown, Operation operation, String key, long upTo) {
         long after = Math.max(placement.floor(unknown), changed.getOrDefault(key, 0L));
@@ -188,8 +188,8 @@ final class Replay {
     }
 
     /**
-     * Applies the appends that have an unknown outcome, if the lists that were read show that those
-     * appends came before this step.
+     * Replays the appends with an unknown outcome that must have taken effect before this step. The
+     * element order in the lists that clients read shows which appends those are.
      */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {
@@ -253,8 +253,8 @@ final class Replay {
     }
 
     /**
-     * Checks a range read as one get for each key. A missing key may be explained by a delete with
-     * an unknown outcome.
+     * Checks a range read by treating it as one get per key. If the read omits a key, a delete with
+     * an unknown outcome may have removed that key.
      */
     private boolean isExplainedKeyByKey(
             Operation operation, Invocation.Range range, Response.Pairs pairs, long upTo) {

@@ -48,7 +48,7 @@ public final class RevisionOrder {
         var narrowing = new IntervalNarrower(history, placement);
         for (String key : replay.doubtful()) {
             Verdict searched = Linearizability.check(history, key, narrowing::of);
-            // Add 0 to the verdict's count of checked operations: it includes these already.
+            // The verdict already counts this key's operations, so a successful search adds 0.
             verdict = verdict.and(searched.holds() ? new Verdict.Holds(0) : searched);
         }
         return verdict;

@@ -7,7 +7,7 @@ import java.util.Set;
 /** Says which guarantees apply to an operation. They may differ between sessions. */
 public interface Promises {
 
-    /** Whether the operation has the guarantee. */
+    /** Whether this session guarantee applies to the operation. */
     boolean isPromised(Operation operation, Guarantee guarantee);
 
     /** Gives all operations the same guarantees. */

@@ -16,8 +16,8 @@ import java.util.Optional;
 final class AddressBook {
 
     /**
-     * The most addresses to keep from DNS lookups. Most of a name's past addresses are dead, and a
-     * call that knows no leader would try them all.
+     * The most addresses to keep from DNS lookups. Most addresses that a host name had in the past
+     * are dead, and a call would try them all while the leader is unknown.
      */
     private static final int ALSO_GIVEN_MAX = Routing.ADDRESSES_MAX / 2;
 
@@ -26,12 +26,12 @@ final class AddressBook {
     private final int configured;
 
     /**
-     * When each endpoint last answered or was named by a member, as a value of the logical clock
-     * {@link #mentions}.
+     * When each endpoint last answered, or a member last reported its address. The time is a value
+     * of the counter {@link #mentions}, which each such event increments.
      */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /** When each endpoint was added, in logical time: the value of the counter {@code mentions}. */
+    /** When each endpoint was added, as a value of the logical clock {@code mentions}. */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;
@@ -39,7 +39,7 @@ final class AddressBook {
     /** A bit for each endpoint that did not answer its last request. */
     private long silent;
 
-    /** A bit for each alias of a configured endpoint, such as an IP that its name resolves to. */
+    /** A bit for each endpoint that is an alias of a configured one, such as its resolved IP. */
     private long alsoGiven;
 
     /** A bit for each endpoint that belongs to another cluster. */
@@ -82,7 +82,7 @@ final class AddressBook {
         return Optional.of(blank(added));
     }
 
-    /** Adds an address as an alias of a configured endpoint. */
+    /** Adds another address of a configured endpoint, such as an IP of its host name. */
     void alsoGiven(String address) {
         boolean isFull = Long.bitCount(alsoGiven) >= ALSO_GIVEN_MAX;
         mention(address)

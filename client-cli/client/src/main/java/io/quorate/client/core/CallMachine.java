@@ -380,9 +380,9 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // Each unanswered attempt doubles the read timeout, except for the first one through a load
-        // balancer. The balancer may send the retry to the same unresponsive member, and the client
-        // should not wait twice as long for that member.
+        // Each unanswered attempt doubles the read timeout, except for the first attempt through a
+        // load balancer. The balancer may send the retry to the same unresponsive member, and a
+        // doubled timeout would only waste more time there.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();

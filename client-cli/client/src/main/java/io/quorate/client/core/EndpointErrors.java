@@ -24,7 +24,7 @@ final class EndpointErrors {
         note(endpoint, said.isEmpty() ? what : said + ", then " + what);
     }
 
-    /** Records why sign-in failed. Error messages show this reason until an endpoint next fails. */
+    /** Records why sign-in failed. Error messages show it until the next endpoint error. */
     void notSignedIn(String problems) {
         ofSignIn = problems;
     }

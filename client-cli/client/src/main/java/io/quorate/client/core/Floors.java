@@ -10,10 +10,10 @@ import java.util.function.BinaryOperator;
 
 /**
  * What a session has read and written, which sets the lower bounds (floors) for its later reads.
- * For each consensus group these are two numbers: the highest revision read, and the highest
- * written. For each quorum keyspace they are two sets of writes. Immutable, and small, because it
- * keeps only the highest revisions. Terry and others (1994, section 5.1) keep sets of writes
- * instead, or version vectors where the sets grow.
+ * Immutable. For each consensus group it keeps only two numbers, the highest revision read and the
+ * highest written, so it stays small. Terry and others (1994, section 5.1) keep sets of writes
+ * instead, or version vectors if the sets grow. For each quorum keyspace, this record does keep two
+ * sets of writes: those read and those made.
  *
  * @param clusterId the cluster that the revisions belong to; 0 before the first response
  * @param epoch the number of restores, site promotions and recoveries from a lost majority in that

@@ -8,16 +8,16 @@ public sealed interface Input {
     /** The caller has made the call. The first input, and it comes once. */
     record Started() implements Input {}
 
-    /** The asked endpoint has answered, as the member with the id {@code node}. */
+    /** The endpoint has responded. {@code node} is the id of the member that answered. */
     record Answered(String node) implements Input {}
 
     /** A part of a streamed response has arrived, but nothing was passed on to the caller yet. */
     record PartArrived() implements Input {}
 
     /**
-     * The caller has received a page of a streamed response. From now on, the call is retried only
-     * if the server rejects its credential. The timeout pauses until the caller asks for the next
-     * page.
+     * The caller has received a page of a streamed response. From now on, the call is not retried,
+     * unless the server rejects the client's credential. The call's timeout is paused until the
+     * caller asks for the next page.
      */
     record PageArrived() implements Input {}
 

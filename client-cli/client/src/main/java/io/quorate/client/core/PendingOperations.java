@@ -92,8 +92,8 @@ final class PendingOperations<O> {
     }
 
     /**
-     * Removes and returns the rejected operations. Called when a later write has succeeded, because
-     * retrying them after that write would break the pipeline's order.
+     * Removes and returns the operations that were rejected and await a retry. Called when a later
+     * write has succeeded: retrying them now would run them out of the pipeline's order.
      */
     List<Piped<O>> overtaken() {
         if (rejected.isEmpty()) return List.of();

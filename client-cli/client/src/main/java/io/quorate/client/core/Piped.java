@@ -28,12 +28,12 @@ public final class Piped<O> {
     private int credentialRefusals;
 
     /**
-     * A new operation.
+     * Creates a pipelined operation.
      *
-     * @param kind decides when the client may repeat it
-     * @param bytes what it counts toward the size of a batch
-     * @param deadlineNanos when the caller gets an outcome at the latest. The driver watches this
-     *     time
+     * @param kind the kind of call, which decides when the client may retry the operation
+     * @param bytes how much the operation adds to the size of a batch
+     * @param deadlineNanos the time by which the caller must get an outcome. The code that drives
+     *     the pipeline enforces this deadline
      */
     public Piped(O operation, CallKind kind, int bytes, long nowNanos, long deadlineNanos) {
         this.operation = operation;
@@ -64,7 +64,7 @@ public final class Piped<O> {
         return ++credentialRefusals;
     }
 
-    /** Whether it is too late to repeat this write, as a response could hardly come in time. */
+    /** Whether the deadline has passed, or is too close for a retry of this rejected write. */
     boolean isTooLate(long nowNanos) {
         boolean isLastMoment = wasRejected && kind == CallKind.WRITE && nowNanos >= lastSendNanos;
         return isLastMoment || nowNanos >= deadlineNanos;
@@ -90,8 +90,8 @@ public final class Piped<O> {
     }
 
     /**
-     * Allows later operations to overtake this one. If a cross-group transaction has locked this
-     * operation's key, this operation fails instead of delaying the later ones.
+     * Makes this operation fail if a cross-group transaction has locked its key. By default it
+     * would be retried, which would delay the operations behind it in the pipeline.
      */
     public void markAsIndependent() {
         isIndependent = true;

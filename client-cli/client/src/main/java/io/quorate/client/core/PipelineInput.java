@@ -21,7 +21,7 @@ public sealed interface PipelineInput<O> {
     /** The stream could not be opened, because the client has no sign-in token yet. */
     record NotSignedIn<O>(Failure why) implements PipelineInput<O> {}
 
-    /** The stream is broken, perhaps because of {@link PipelineEffect.Abandon}. */
+    /** The stream has failed, or was closed on request by {@link PipelineEffect.Abandon}. */
     record Broken<O>(String message) implements PipelineInput<O> {}
 
     /** The time that {@link PipelineMachine#dueNanos()} named has come. */

@@ -6,15 +6,16 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The rules of a pipeline. Its operations take effect in the order of the calls, even across
- * several streams. Whenever the stream can take a batch, all waiting operations are sent together.
- * Results come in the order of sending. When a stream ends, the next one resends the operations
- * that have no result, in order. An exactly-once write keeps its sequence number. Any other write
- * that may have been sent is not resent, because it might be done twice; its outcome is unknown.
+ * The client's state machine for a pipeline. Operations take effect in the order of the calls, even
+ * across several streams. Only a write with an unknown outcome may take effect late or never.
+ * Whenever the stream can take a batch, all waiting operations are sent together. Results come in
+ * the order of sending.
  *
- * <p>The order holds across streams because of a server rule. Once a server rejects an operation
- * that another member could run, it runs no later operation of that stream. Only a write with an
- * unknown outcome may take effect late or never.
+ * <p>When a stream ends, the next one resends the operations that have no result, in order. An
+ * exactly-once write keeps its sequence number. Any other write that may have been sent is not
+ * resent, because it might be done twice; its outcome is unknown. Resending keeps the order because
+ * of a server rule: once a server rejects an operation that the client could retry at another
+ * member, it runs no later operation of that stream.
  *
  * <p>A follower may forward a stream to the leader. A busy stream never ends by itself, so it would
  * keep that detour. The client therefore also tries to connect to the leader directly. Once that
@@ -27,7 +28,7 @@ public final class PipelineMachine<O> {
     /** The most operations in a batch, because a server accepts no more. */
     public static final int BATCH_OPERATIONS_MAX = 1_024;
 
-    /** The size limit of a batch. It is a little below the largest message a server accepts. */
+    /** The size limit of a batch, well below the 2 MiB that a server accepts in one message. */
     public static final int BATCH_BYTES_MAX = 512 << 10;
 
     /** The most unanswered batches. One can be in transit while the server works on others. */
@@ -251,8 +252,9 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * Fails the rejected writes once a later write has succeeded, because a retry would take effect
-     * out of order. Servers of release 0.1.0 may run a later write after rejecting an earlier one.
+     * Fails a rejected write if a later write has succeeded, because its retry would take effect
+     * out of order. This can happen with servers of release 0.1.0, which may go on after a
+     * rejection.
      */
     private void failOvertaken(List<PipelineEffect<O>> effects) {
         for (Piped<O> each : pending.overtaken()) {

@@ -35,7 +35,7 @@ public enum Reason {
     WOULD_LOSE_SOUND_MAJORITY(RetryAction.NONE),
     /** The cluster does not allow this membership change. The message says why. */
     UNFIT_CHANGE(RetryAction.NONE),
-    /** The leader did not find a successor in time, and has given up. */
+    /** A leadership transfer failed: no other member took over in time. */
     NOT_HANDED_OVER(RetryAction.NONE),
     /** The request names a revision that does not exist yet. */
     FUTURE_REVISION(RetryAction.NONE),

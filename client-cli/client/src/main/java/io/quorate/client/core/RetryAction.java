@@ -1,6 +1,6 @@
 package io.quorate.client.core;
 
-/** How to retry after a member refused an operation as not done. */
+/** How to retry an operation that a member refused, and that therefore had no effect. */
 enum RetryAction {
     /** Do not retry: every member would reject the operation again. */
     NONE,

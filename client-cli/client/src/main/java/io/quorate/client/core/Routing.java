@@ -18,26 +18,26 @@ public final class Routing {
     /** The most addresses a client knows. Each call marks the tried ones in a 64-bit mask. */
     public static final int ADDRESSES_MAX = 64;
 
-    /** The first pause of a call after every endpoint has refused it, before jitter. */
+    /** A call's initial backoff once every endpoint has refused it. Excludes jitter. */
     public static final long PAUSE_FIRST_NANOS = 10_000_000L;
 
-    /** The longest backoff before a retry. It is stretched if many calls are waiting to retry. */
+    /** The longest backoff before a retry, unless many calls are waiting to retry. */
     public static final long PAUSE_MAX_NANOS = 50_000_000L;
 
-    /** The longest backoff while many calls are backing off. It ends early if any call succeeds. */
+    /** The longest backoff when many calls wait to retry. A backoff ends once any call succeeds. */
     public static final long PAUSE_CROWDED_MAX_NANOS = 200_000_000L;
 
     /**
      * How long a connection may be unused before the client closes it. NAT gateways and load
-     * balancers drop idle connections without notice, and a write that leaves on a dropped one has
-     * an unknown outcome.
+     * balancers drop idle connections without notice. A write sent on a dropped connection would
+     * have an unknown outcome.
      */
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
     /**
-     * After the client fails to reach the leader, how long it has other members forward its calls
-     * before it tries the leader again. The time doubles with each failure. It starts short,
-     * because the first connection may just have been slow.
+     * How long the client sends its calls through other members after it first fails to reach the
+     * leader. Then it tries the leader again. This time doubles with each further failure. It
+     * starts short, because the first connection may just have been slow.
      */
     static final long FORWARDING_NANOS_FIRST = 1_000_000_000L;
 
@@ -56,7 +56,7 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
-    /** How long after switching endpoints the client tries its first (nearest) endpoint again. */
+    /** The delay after a failover before the client retries its first (nearest) endpoint. */
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
@@ -218,7 +218,7 @@ public final class Routing {
 
     /**
      * Whether an endpoint may be a load balancer, so that reconnecting may reach another member.
-     * True for a configured endpoint, unless exactly one member advertises its address.
+     * Any configured endpoint may be one, unless its address is that of exactly one member.
      */
     public boolean mayBeBalanced(Endpoint endpoint) {
         return endpoint.index() < configured
@@ -363,8 +363,8 @@ public final class Routing {
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
         notLeading(asked);
-        // If the member was asked to forward the call and refused, it cannot reach the leader, so
-        // avoid that member.
+        // A member that was asked to forward the call, but refused, cannot reach the leader. Avoid
+        // that member.
         if (isHandedOn) avoid(nowNanos, asked);
         if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
@@ -423,9 +423,9 @@ public final class Routing {
     }
 
     /**
-     * Records that a read succeeded, and prefers its endpoint for later reads. The exception is a
-     * linearizable read at the leader. Such a read had to go to the leader, so it does not change
-     * the preferred endpoint.
+     * Records that a read succeeded, and prefers its endpoint for later reads. A linearizable read
+     * at the leader does not change the preferred endpoint, because that read had no choice of
+     * endpoint.
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
@@ -457,8 +457,8 @@ public final class Routing {
     }
 
     /**
-     * Makes calls try this endpoint last. That ends when the endpoint serves a request, or at the
-     * periodic reset that makes calls prefer the first configured (nearest) endpoint again.
+     * Makes calls try this endpoint last, until it serves a request or the client next switches
+     * back to the first configured (nearest) endpoint. The client switches back periodically.
      */
     void avoid(long nowNanos, Endpoint endpoint) {
         notLeading(endpoint);
@@ -499,7 +499,7 @@ public final class Routing {
         }
     }
 
-    /** Returns a call's backoff with jitter, and counts that call as waiting to retry. */
+    /** Returns the jittered backoff before a call's retry, and increments {@code waiting}. */
     long pauseNanos(int rounds) {
         long pause = PAUSE_MAX_NANOS;
         if (rounds < 8) pause = Math.min(pause, PAUSE_FIRST_NANOS << (rounds - 1));

@@ -80,8 +80,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // The line detected as the header does not start a row. So it lies inside a
-                    // quoted multi-line cell, and might not be the real header.
+                    // No row starts at the line that was detected as the header. So that line is
+                    // inside a quoted multi-line cell, and might not be the real header.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }
@@ -152,7 +152,7 @@ final class CsvDump {
         int at = columns.indexOf("ttl_ms");
         String millis = at < 0 || at >= cells.size() ? "" : cells.get(at).strip();
         if (millis.isEmpty()) return KeyTtl.ENDLESS;
-        // Refuse separators: 30.000 is 30 in one country, and 30000 in another.
+        // Refuse thousands separators: "30.000" means 30 in one country, and 30000 in another.
         if (!millis.matches("\\d{1,18}(\\.0)?")) {
             throw wrong("ttl_ms is not a whole number of 0 or more, without separators");
         }

@@ -25,9 +25,9 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the line detected as the header may really be a data row. True if the format allows a
-     * table without a header, and some earlier line has at least two non-blank cells, which could
-     * be a key and a value.
+     * Whether the line detected as the header may really be a data row. That is possible only if
+     * the format makes the header optional. The header is then in doubt if a line above it looks
+     * like a key and a value, that is, has at least two non-blank cells.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * A key that is being copied from one store to another.
  *
  * @param value empty if the source's value is not a string, such as a Redis list
- * @param siblings its further values, if it comes from a quorum keyspace
+ * @param siblings the key's other, concurrent values, if it comes from a quorum keyspace
  */
 public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> siblings) {
 

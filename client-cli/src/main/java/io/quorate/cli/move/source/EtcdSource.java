@@ -25,7 +25,7 @@ public final class EtcdSource implements Source {
 
     private static final int PAGE_KEYS_FIRST = 16;
 
-    /** The most keys in a page. Large pages save time: etcd scans the whole range for each one. */
+    /** The most keys in a page. It is high because etcd scans the whole range for every page. */
     private static final int PAGE_KEYS_MAX = 8_192;
 
     private final HostPort address;

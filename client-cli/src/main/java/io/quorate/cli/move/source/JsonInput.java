@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.util.Optional;
 
-/** Reads JSON within bounds on its memory. */
+/** Creates JSON parsers that limit their memory use. */
 public final class JsonInput {
 
     /** The longest JSON string. It fits the largest value even if each byte is escaped. */

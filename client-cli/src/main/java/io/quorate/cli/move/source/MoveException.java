@@ -32,7 +32,7 @@ public final class MoveException extends RuntimeException {
         return why;
     }
 
-    /** Throws after Ctrl-C. Ctrl-C only cancels calls to the cluster, so local work must poll. */
+    /** Throws if Ctrl-C was pressed. Local work must poll this: Ctrl-C cancels only RPCs. */
     public static void check(BooleanSupplier isInterrupted) {
         if (isInterrupted.getAsBoolean()) throw new MoveException(Why.CANCELLED, "interrupted");
     }

@@ -29,7 +29,7 @@ final class RedisDump {
         this.sink = sink;
     }
 
-    /** Reads from the current token to the end. */
+    /** Reads all JSON from the parser's current token on, and sends each key to the sink. */
     void read() throws IOException {
         do {
             if (json.isExpectedStartObjectToken()) {

@@ -47,9 +47,10 @@ public interface TtlLookup {
     }
 
     /**
-     * The TTL for a key that is being copied, if its lease ended after the key was read. The key is
-     * read again. If it is gone, it counts as expired. If a client has put it again, its new TTL is
-     * used; that TTL is unknown if the new lease has ended too.
+     * Finds the TTL of a key that is being copied, when the key's lease was not found. The lease
+     * may have ended since the key was read, so this reads the key again. A key that is gone has
+     * expired. A key that was put again gets its new TTL, or an unknown TTL if its new lease has
+     * ended too.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());

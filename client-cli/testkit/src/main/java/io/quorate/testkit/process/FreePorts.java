@@ -10,11 +10,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Ports of loopback that nobody listens on. They lie below the range from which the system takes
- * ports for outgoing connections, so that none is taken between the choice and its use.
+ * Finds free loopback ports. They lie below the system's ephemeral port range, so that no outgoing
+ * connection takes a port before the test binds it.
  *
- * <p>The port of a killed node looks free to tests in another process. So each process takes its
- * ports from blocks of its own. It claims a block by listening on the block's first port.
+ * <p>The port of a killed node looks free to tests in another process. So each process takes ports
+ * only from blocks that it has claimed. It claims a block by listening on the block's first port.
  */
 public final class FreePorts {
 

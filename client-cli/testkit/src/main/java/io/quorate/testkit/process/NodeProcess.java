@@ -16,7 +16,7 @@ public final class NodeProcess extends NodeRunner {
 
     private Optional<Process> process = Optional.empty();
 
-    /** Does not start the process. For the parameters, see {@link NodeRunner#NodeRunner}. */
+    /** Creates a runner but starts no process. Parameters: see {@link NodeRunner#NodeRunner}. */
     public NodeProcess(String id, String httpAddress, Path log) {
         super(id, httpAddress, log);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 /** Cluster state that a node passes to a quorum keyspace, at startup and whenever it changes. */
 public sealed interface ClusterUpdate {
 
-    /** The replica set in the keyspace directory. Ignored if a newer version is known. */
+    /** The replica set that the keyspace directory now lists. Ignored if a newer one is known. */
     record RingChanged(Ring ring) implements ClusterUpdate {}
 
     record QuotaChanged(Quota quota) implements ClusterUpdate {}

@@ -68,17 +68,17 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
     }
 
     /**
-     * Returns a clock with an empty version vector. The write ids seen so far are kept in the new
-     * clock's {@code strays} field, because rows with those ids may still be stored.
+     * Returns a clock with an empty version vector. Rows from the writes seen so far may still be
+     * stored, so the new clock remembers those writes' ids separately, in {@code strays}.
      */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
     }
 
     /**
-     * The ids of the writes that were lost in a disk failure. No replica has a write with such an
-     * id, although the id is known to have been issued. An id is known to have been issued if the
-     * same replica process issued a later id, or if the id ends a range in {@code floor}.
+     * The ids of the writes that were lost in a disk failure: ids that were issued, but whose write
+     * no replica has. An id was surely issued if the same replica process issued a later id, or if
+     * it is the last id of a range in {@code floor}.
      *
      * @param floor the write ids that a client session depends on
      */

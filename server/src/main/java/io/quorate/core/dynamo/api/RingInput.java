@@ -34,7 +34,7 @@ public sealed interface RingInput {
     /** The node begins a graceful shutdown. */
     record Drain() implements RingInput {}
 
-    /** The write-ahead log has lost entries. The machine persists a record of the loss. */
+    /** The write-ahead log has lost entries. The replica durably records that this happened. */
     record JournalHole() implements RingInput {}
 
     /** The last input of an event loop iteration: runs due timers, and sends edits to the WAL. */

@@ -30,8 +30,8 @@ public sealed interface RingMessage {
      * Asks a replica to coordinate a write. This message is never resent. It goes to a second
      * replica only if the first has refused it.
      *
-     * @param observed the writer's causal context, and the values that the writer has read but does
-     *     not replace
+     * @param observed what the writer has read: the causal context, and the values that this write
+     *     keeps, such as a set's other elements
      * @param w the write quorum; 0 for the keyspace's default, which may change while the write
      *     waits
      * @param hasContext whether the client gave a causal context, even an empty one

@@ -55,17 +55,17 @@ public record RingMetadata(
                 && ring.seatOf(self).equals(OptionalInt.of(seat));
     }
 
-    /** The metadata after a restore. Unless the rows are corrupt, they are marked as complete. */
+    /** The metadata after a restore. The rows count as complete, unless marked as corrupt. */
     public RingMetadata restored(Ring restored) {
         boolean isCorrupt = dataState instanceof DataState.Corrupt;
         return with(restored).with(isCorrupt ? dataState : new DataState.Joined(Dot.SEATS_MAX));
     }
 
     /**
-     * A copy of this metadata with a newer version of the ring (replica set). If this node is an
-     * initial replica of a restored keyspace, it may serve at once, because every initial replica
-     * starts with the backup's rows. A replica added later may have missed writes, and must catch
-     * up first.
+     * A copy of this metadata with a newer version of the ring (replica set). After a restore from
+     * a backup, this node may serve at once if it is one of the keyspace's initial replicas,
+     * because they all start with the backup's rows. A replica added later may have missed writes,
+     * and must catch up first.
      */
     public RingMetadata withNewRing(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

@@ -32,8 +32,8 @@ public sealed interface RingRequest {
     /** Whether a read waits for its read repair. */
     enum RepairMode {
         /**
-         * If R is a majority, the read waits until enough replicas store its result. Every later
-         * read of R replicas will then see that result.
+         * If R is a majority, the read waits for its read repair, until enough replicas store the
+         * result that every later read of R replicas will see it.
          */
         CONFIRMED,
         /** Responds as soon as R replicas have answered, and repairs in the background. */
@@ -59,7 +59,7 @@ public sealed interface RingRequest {
      * @param context the causal context from an earlier reply for this key, or empty. Without one,
      *     a put adds a concurrent value, and a delete first reads the key. Increments and removals
      *     from sets take no context, and always read first
-     * @param r how many replicas such a read asks; if empty, the lesser of R and W
+     * @param r how many replicas to ask if the write reads first; if empty, the lesser of R and W
      */
     record Write(
             Bytes key,

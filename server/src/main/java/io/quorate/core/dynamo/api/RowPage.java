@@ -25,7 +25,7 @@ public record RowPage(SortedMap<Bytes, Row> rows, Optional<Bytes> next, DotSet s
         return rows.getOrDefault(key, Row.NONE).fill(seen.base());
     }
 
-    /** The lowest key at which one of these pages was cut short; empty if none was. */
+    /** The lowest key at which any of these pages was truncated; empty if all are complete. */
     public static Optional<Bytes> end(Collection<RowPage> pages) {
         return pages.stream().flatMap(page -> page.next.stream()).min(Comparator.naturalOrder());
     }

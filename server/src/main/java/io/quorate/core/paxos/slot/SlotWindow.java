@@ -39,17 +39,18 @@ public final class SlotWindow {
     }
 
     /**
-     * Counts the filled slots, and the empty slots between {@code slot} and the last filled one.
-     * All filled slots must lie above {@code slot}.
+     * Returns two counts: the filled slots, and the gaps. A gap is an empty slot between {@code
+     * slot} and the last filled slot. All filled slots must lie above {@code slot}.
      */
     public OpenSlots above(long slot) {
         return new OpenSlots(slots.size(), Math.max(0, last() - slot) - slots.size());
     }
 
     /**
-     * The id of the last log entry, if this window's values were appended after the entry {@code
-     * before}. Only values up to the first missing slot count. A value does not count if its ballot
-     * round is lower than that of an earlier slot, because it would be applied as a no-op.
+     * The id that the log's last entry would have if this window's values were appended after the
+     * entry {@code before}. The scan stops at the first missing slot. If a value has a lower ballot
+     * round than an earlier slot, the scan skips that value and continues. Such a value comes from
+     * an older leader and would be applied as a no-op.
      */
     public LogId lastAfter(LogId before) {
         LogId last = before;

@@ -7,8 +7,8 @@ import java.util.SortedSet;
 
 /**
  * One attempt of one proposer to get values chosen. Ballots are ordered by round alone. An acceptor
- * promises each round to one proposer, and phase 1 needs at least a majority, so a round and a slot
- * identify one value.
+ * promises each round to only one proposer, and phase 1 needs at least a majority. So only one
+ * proposer can win a round, and a round proposes at most one value for each slot.
  *
  * @param proposer empty if an acceptor has restarted and does not know to whom it promised the
  *     round. The acceptor then refuses all proposers in that round

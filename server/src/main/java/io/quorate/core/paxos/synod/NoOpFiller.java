@@ -6,11 +6,11 @@ import io.quorate.core.engine.LogId;
 /**
  * The no-op with which a new leader fills gaps in the log.
  *
- * <p>An old leader's command may be lost and leave a gap, while that leader's next command is
- * chosen. The chosen command, such as a pipelined write, may depend on the lost one, such as an
- * earlier write or a timestamp. So a replica executes a command only if the entry just before it is
- * from the same ballot, and otherwise treats the command as a no-op. This rule also cancels an old
- * leader's commands that come after a newer leader's first no-op in the log.
+ * <p>An old leader may propose commands A and B, of which A is lost and B is chosen. B may depend
+ * on A: for example, B is a pipelined write, and A is an earlier write or a timestamp. B must then
+ * not run. So a replica executes a command only if the entry just before it was proposed in the
+ * same ballot, and otherwise treats the command as a no-op. This rule also cancels an old leader's
+ * commands that come after a newer leader's first no-op in the log.
  */
 public final class NoOpFiller {
 
@@ -24,9 +24,9 @@ public final class NoOpFiller {
     }
 
     /**
-     * The entry to apply for a chosen value. A command becomes a no-op if the preceding log entry
-     * was proposed in a different ballot. The reason: an earlier command from the same ballot as
-     * this command may have been lost, and this command may depend on it.
+     * The entry to apply for a chosen value. A command becomes a no-op if it was proposed in a
+     * different ballot than the log entry before it. In that case, the command's leader may have
+     * proposed an earlier command that was lost, and this command may depend on the lost one.
      */
     public static Entry unlessInOrder(LogId before, Entry chosen) {
         boolean isOrphan = chosen.kind() == Entry.Kind.COMMAND && chosen.term() != before.term();

@@ -49,7 +49,7 @@ public final class BatchChanges implements StateTable {
         return cost;
     }
 
-    /** The revision after the last batch. */
+    /** The store's revision before this batch. */
     public long committedRevision() {
         return committedRevision;
     }
@@ -68,7 +68,7 @@ public final class BatchChanges implements StateTable {
         revision += revisions;
     }
 
-    /** The live row of a key after the earlier entries of this batch. */
+    /** A key's current row, including the changes made by the earlier entries of this batch. */
     Optional<VersionRow> latest(Bytes key) {
         Optional<Optional<VersionRow>> changed = rows.get(key);
         if (changed.isPresent()) return changed.get();

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 final class ChangedRows {
 
-    /** A map with more rows than this is replaced, not cleared, as clearing a large one is slow. */
+    /** Above this many rows, the map is replaced instead of cleared, because clearing is slow. */
     private static final int REUSED_ROWS_MAX = 1_024;
 
     private Map<Bytes, Optional<VersionRow>> rows = new LinkedHashMap<>();

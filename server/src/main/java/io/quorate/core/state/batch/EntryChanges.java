@@ -39,7 +39,7 @@ public final class EntryChanges {
         /** Called when a key is put or deleted. */
         void changed(Change change);
 
-        /** Called when a row that no client can see any more is removed. Creates no revision. */
+        /** Called when a row of a deleted keyspace is purged. A purge creates no revision. */
         void dropped(Bytes row, VersionRow live);
     }
 
@@ -125,7 +125,7 @@ public final class EntryChanges {
         add(new Change(row, id, live, Optional.of(made), head, lease));
     }
 
-    /** Removes a key. The caller passes its live row. */
+    /** Deletes the key stored at the row key {@code row}. {@code live} is its current version. */
     public void delete(Bytes row, VersionRow live) {
         add(deletion(row, next(), live));
     }

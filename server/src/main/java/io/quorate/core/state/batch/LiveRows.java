@@ -87,8 +87,8 @@ final class LiveRows {
     }
 
     /**
-     * Picks the layer to read next: the one whose unread keys have the smallest lower bound. The
-     * layers are the store, the batch and the current log entry. No two have the same bound.
+     * Picks the layer to scan next: the store, the batch's changes or the current entry's changes.
+     * Each layer has a distinct lower bound on its unread keys, and the smallest bound is picked.
      */
     private static Optional<ScanLayer> first(List<ScanLayer> layers) {
         Optional<ScanLayer> first = Optional.empty();

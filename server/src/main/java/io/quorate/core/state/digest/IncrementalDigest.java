@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class IncrementalDigest implements StateTable {
 
-    /** The row cache's size. It fits the hot metadata rows of the clock and of busy keyspaces. */
+    /** The most cached rows: enough for the rows of the replicated clock and busy keyspaces. */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();

@@ -68,8 +68,8 @@ final class ChangeFeed {
     }
 
     /**
-     * Reads at most {@code rowsMax} changes, up to and including revision {@code through}, once for
-     * all readers. Returns a page for each reader.
+     * Returns a page of changes for each reader, from one shared scan of the change log. The scan
+     * covers at most {@code rowsMax} changes, up to and including revision {@code through}.
      */
     List<FeedPage> pages(long through, int rowsMax) {
         ChangeId end = scan(ChangeId.first(through + 1), rowsMax);

@@ -62,8 +62,8 @@ final class HistoricalKeys implements RangeCursor.Keys {
     }
 
     /**
-     * Moves the cursor over HISTORY (the index of old versions) past the key, and returns the key's
-     * first indexed change after the revision being read.
+     * Returns the key's first change after the revision being read, among those listed in HISTORY
+     * (the index of old versions). Also moves the HISTORY cursor past this key.
      */
     private Optional<ChangeId> advanceHistory(Bytes key) {
         if (!isInHistory(key)) return Optional.empty();

@@ -36,8 +36,8 @@ record KeyCounter(
     static final int SEGMENT_KEYS = 1_024;
 
     /**
-     * The most subranges whose key counts are cached. With the key size limit below, this keeps the
-     * cache within half a megabyte.
+     * The most subranges whose key counts are cached. Each has two boundary keys of at most {@code
+     * BOUND_BYTES_MAX} bytes, so the cached keys take at most half a megabyte.
      */
     private static final int SEGMENTS_MAX = 1_024;
 

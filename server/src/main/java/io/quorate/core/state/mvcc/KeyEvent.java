@@ -47,7 +47,7 @@ public record KeyEvent(
         return previous.isEmpty() ? this : new KeyEvent(change, row, version, Optional.empty());
     }
 
-    /** The event's share of a page's size, in bytes. */
+    /** The bytes that this event counts toward the size of a page of events. */
     public int bytes() {
         return OVERHEAD_BYTES + row.size() + valueBytes(version) + valueBytes(previous);
     }

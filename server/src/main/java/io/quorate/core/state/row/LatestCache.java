@@ -22,7 +22,7 @@ public final class LatestCache {
     /** This cache's id in the shared buffer. Assigned at first use, on the event loop. */
     private int owner;
 
-    /** Creates a cache with new memory of about this size. */
+    /** Creates a cache with its own buffer of about this many bytes. */
     public LatestCache(int bytes) {
         this(new RowRingBuffer(bytes));
     }
@@ -36,7 +36,7 @@ public final class LatestCache {
         return new LatestCache(rows);
     }
 
-    /** The cached row of a key. It points into shared memory, so copy it before the next put. */
+    /** A key's cached row. The row points into the cache's memory: copy it before the next put. */
     public Optional<Bytes> get(Bytes key) {
         return rows.get(owner(), key);
     }

@@ -304,7 +304,7 @@ public final class RowLayout {
         return Bytes.wrap(key);
     }
 
-    /** The length of the client's key, from the row key of its current version. */
+    /** The length of a client's key, given its encoded form in the LATEST column family. */
     public static int keyBytes(Bytes latest) {
         int from = keyspaceEnd(latest);
         int to = latest.size() - END_BYTES;

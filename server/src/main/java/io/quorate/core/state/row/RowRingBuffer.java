@@ -192,8 +192,8 @@ final class RowRingBuffer {
     }
 
     /**
-     * Hashes a key together with the id of the cache that owns it. The same key always hashes
-     * differently for two caches, so rows need not store that id.
+     * Hashes a key together with the id of the cache that owns it. Two caches never get the same
+     * hash for one key. Each row stores its hash, so it need not also store the cache's id.
      */
     private static int hash(int owner, Bytes key) {
         int h = (key.hashCode() + owner * 0x85EBCA6B) * 0x9E3779B9;

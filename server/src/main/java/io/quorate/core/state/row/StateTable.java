@@ -3,8 +3,8 @@ package io.quorate.core.state.row;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * A part of the state that is kept both in memory and in rows of the store. The entries of a batch
- * change it, and the changes are committed once the store has written the batch.
+ * A part of the state that is kept both in memory and in rows of the store. Applying a batch of log
+ * entries changes the table. The changes are committed once the store has written them.
  */
 public interface StateTable {
 

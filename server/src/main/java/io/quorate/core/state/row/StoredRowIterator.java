@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Iterates over the stored rows of a range of a column family, ascending. Each row is read only
- * when it is needed. The iterator remembers empty ranges that it finds on the way.
+ * Iterates in ascending order over a key range of a column family, and reads each row on demand. It
+ * caches ranges that hold only tombstones, so that later scans can skip them.
  *
  * @param <R> the decoded value of a row
  */

@@ -40,7 +40,7 @@ public record VersionRow(Bytes head, Bytes tail) {
         return new VersionRow(head(change, change.revision(), 1, lease), value);
     }
 
-    /** The row of a put that replaces a version. */
+    /** The row that a put writes for an existing key, whose current metadata is {@code before}. */
     public static VersionRow after(Head before, ChangeId change, Bytes value, long lease) {
         return new VersionRow(
                 head(change, before.createRevision(), before.version() + 1, lease), value);

@@ -24,7 +24,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /** The work of checking one grant, charged as bytes against an apply batch's size limit. */
+    /** Checking one grant counts as this many bytes toward the size limit of an apply batch. */
     private static final int GRANT_COST_BYTES = 2;
 
     /** Indexing one grant counts as this many bytes toward the size limit of an apply batch. */
@@ -60,10 +60,10 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     }
 
     /**
-     * Marks this group's copy of the users and roles as outdated, so that any new copy replaces it.
-     * The old copy stays in use until then. This is needed after recovery from a lost majority: the
-     * metadata group holds the original, may have lost changes to it, and will reuse their
-     * revisions.
+     * Sets the version of this group's copy of the users and roles to 0, so that any new copy
+     * replaces it. The old copy stays in use until then. This is needed after recovery from a lost
+     * majority. The metadata group, which holds the original, may have lost its latest changes. It
+     * then reuses their version numbers, so a new copy could look older than this one.
      */
     public void expireCopy() {
         if (now().version() > 0) replace(now().withoutVersion());
@@ -77,7 +77,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
         if (now().version() > 0) replace(now().restored());
     }
 
-    /** A caller's current privileges. The work of checking them counts toward the batch's limit. */
+    /** A caller's current privileges. Adds the work of checking them to the apply batch's cost. */
     public Optional<Privileges> privileges(Caller caller) {
         boolean isKnown = lastUser.isPresent() && lastUser.get().user().caller().equals(caller);
         if (!isKnown) lastUser = now().privileges(caller);

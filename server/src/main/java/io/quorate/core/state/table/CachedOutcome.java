@@ -9,8 +9,8 @@ import io.quorate.core.store.RowWriter;
  * The stored outcome of an exactly-once write. A retry of the write gets this outcome.
  *
  * @param fingerprint distinguishes a retry from a different write that reuses the sequence number
- * @param user the id of the user who made the write; 0 if the same user registered the client. The
- *     encoding omits this field if it is 0
+ * @param user the id of the user who made the write, or 0 if that user also registered the client.
+ *     The encoding omits this field if it is 0
  */
 record CachedOutcome(long fingerprint, long user, Bytes outcome) {
 

@@ -26,8 +26,8 @@ import java.util.TreeMap;
 public final class CompactionTable implements StateTable {
 
     /**
-     * The most time marks (pairs of a time and the newest revision then) that are kept. Dropping
-     * the excess can only delay compaction.
+     * The most time marks to keep. A mark records which revision was the newest at some time.
+     * Beyond this limit every second mark is dropped, which at worst delays compaction.
      */
     static final int MARKS_MAX = 256;
 

@@ -31,7 +31,10 @@ public final class CorruptionCheckTable implements StateTable {
     /** The row with the index of the last digest comparison that found a divergence. */
     private static final Bytes DIVERGED_AT_KEY = Bytes.utf8("dd");
 
-    /** The row with the operator's last {@link Command.KeepState} since the replicas diverged. */
+    /**
+     * The row that names the member whose state the operator last chose to keep, with {@link
+     * Command.KeepState}, after the replicas diverged.
+     */
     private static final Bytes CHOSEN_KEY = Bytes.utf8("dk");
 
     private record Comparison(long at, DigestReports reports, DigestVerdict verdict) {

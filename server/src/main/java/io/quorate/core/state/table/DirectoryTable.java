@@ -39,7 +39,7 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return outcome;
     }
 
-    /** Alters a quorum keyspace and its directory entry. Replicas read limits from that entry. */
+    /** Alters a quorum keyspace, and its directory entry, where its replicas read its limits. */
     public Outcome alter(Command.AlterRing command, LongSupplier nextRevision) {
         Outcome outcome = keyspaces.alter(command.keyspace(), nextRevision);
         if (outcome instanceof Outcome.OfKeyspace altered)

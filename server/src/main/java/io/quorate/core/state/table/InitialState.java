@@ -15,7 +15,7 @@ import io.quorate.core.store.StoreBatch;
  */
 public final class InitialState {
 
-    /** The row with the number that the group adds to the ids of its leases and clients. */
+    /** The key of the row that holds this group's offset for lease ids and client ids. */
     private static final Bytes ID_BASE_KEY = Bytes.utf8("gi");
 
     /** How many lease and client ids each group has. Separate ranges keep the ids unique. */

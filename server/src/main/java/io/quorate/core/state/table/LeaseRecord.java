@@ -9,8 +9,8 @@ import io.quorate.core.store.Varints;
 /**
  * A lease's time to live and deadline. When the lease ends, its keys are removed.
  *
- * @param ttlNanos the full time to live. 0 means that the lease has ended, but a transaction has
- *     locked one of its keys, so the keys are not removed until {@code deadline}
+ * @param ttlNanos the full time to live. 0 marks an ended lease whose keys cannot be removed yet,
+ *     because a transaction has locked one of them. The removal then waits until {@code deadline}
  * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
  *     ended and its remaining keys are due for removal now
  * @param user the owner's id; 0 if there is no owner, in which case the stored row omits this field

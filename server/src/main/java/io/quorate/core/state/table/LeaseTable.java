@@ -60,7 +60,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
     private final BatchCost cost;
 
-    /** A key with a TTL has its own lease. Maps recent such leases to their keys, to save seeks. */
+    /** Each key with a TTL has its own lease. Caches such keys by lease id, to save seeks. */
     private final LatestCache ttlKeyCache;
 
     public interface KeyVisitor {
@@ -97,7 +97,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         deadlines.of(id, lease).remove(id, deadlines.deadline(id, lease));
     }
 
-    /** When the first lease ends; empty if there is none. */
+    /** The earliest expiry time of any lease; empty if there are no leases. */
     public OptionalLong nextDeadline() {
         return deadlines.next();
     }
@@ -151,7 +151,10 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return id;
     }
 
-    /** The internal lease id for a put with a TTL. {@code number} is its position in the entry. */
+    /**
+     * The internal lease id for a put with a TTL. {@code index} identifies the log entry, and
+     * {@code number} counts the earlier puts with a TTL in that entry.
+     */
     public static long ttlLeaseId(long index, int number) {
         return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;
     }
@@ -191,7 +194,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         change(id, find(id).map(LeaseRecord::ended));
     }
 
-    /** Ends a lease, but postpones removing its keys because a transaction has locked one key. */
+    /** Ends a lease, but postpones deleting its keys, as a transaction has locked one of them. */
     public void postponeRemoval(long id, long now) {
         change(id, find(id).map(lease -> lease.endedUntil(now + LOCKED_RETRY_NANOS)));
     }

@@ -53,9 +53,10 @@ public final class RevisionJumps {
     }
 
     /**
-     * Where a watch resumes after seeing everything before {@code revision}. Normally that is
-     * {@code revision} itself. But revision numbers can be skipped, as at a restore. If both {@code
-     * revision} and the number before it were skipped, the watch resumes after the gap.
+     * The revision at which to resume a watch that has seen everything before {@code revision}.
+     * Normally this is {@code revision} itself. A restore, for example, leaves a gap in the
+     * revision numbers. If {@code revision} lies in a gap and is not the gap's first number, the
+     * result is the first revision after the gap.
      */
     public long watchableFrom(long revision) {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);

@@ -14,9 +14,9 @@ public final class UserCounts {
 
     /**
      * Whether a user may add {@code more} rows to a table. Any user may add rows while the table
-     * stays within {@code limit}. Beyond the limit, there is room for {@code reserve} more rows.
-     * There, a user's rows after the addition must not outnumber the rows that are still free. So
-     * no user takes more than half of the remaining room.
+     * stays within {@code limit}. Beyond the limit, there is room for {@code reserve} more rows. An
+     * addition that uses this reserve must leave at least as many rows free as the user then owns.
+     * So no user takes more than half of the remaining room.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

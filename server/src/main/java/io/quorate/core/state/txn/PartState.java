@@ -36,7 +36,7 @@ public sealed interface PartState {
      */
     record Finished(long revision) implements PartState {
 
-        /** The revision of a part that was dropped during recovery from a lost majority. */
+        /** Stands in for the revision if a forced recovery lost the group's prepared writes. */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

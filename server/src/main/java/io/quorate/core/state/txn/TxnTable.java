@@ -97,7 +97,7 @@ public final class TxnTable {
         return !rows.isEmpty();
     }
 
-    /** Whether the group coordinates no transaction, and has no part of one. */
+    /** Whether the group is neither the coordinator nor a participant of any transaction. */
     public boolean isIdle() {
         return parts.isEmpty() && coordinated.isEmpty();
     }
@@ -222,7 +222,7 @@ public final class TxnTable {
         skipNumbers();
     }
 
-    /** A transaction id's hash, added to {@link #checksums} when the transaction finishes. */
+    /** The hash of a transaction id. Finishing a transaction adds it to {@link #checksums}. */
     public long hash(TxnId id) {
         return digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
     }
@@ -305,8 +305,10 @@ public final class TxnTable {
 
     /**
      * Compares the groups' {@link #checksums}, and returns the groups that disagree on which
-     * cross-group transactions were applied. A group is also returned if it has a checksum for a
-     * group that is not in the map, unless {@code hasEnded} says that the absent group was deleted.
+     * cross-group transactions were applied. Also returns each group that shares transactions with
+     * a group missing from the map, unless the missing group was deleted.
+     *
+     * @param hasEnded whether a group was deleted
      */
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {
@@ -327,8 +329,8 @@ public final class TxnTable {
     }
 
     /**
-     * Records which transactions a coordinator group is done with, and removes this group's parts
-     * of those transactions.
+     * Records which cross-group transactions the group {@code coordinator} has finished, and
+     * removes this group's part of each of them.
      */
     public void release(GroupId coordinator, OpenTxns news) {
         OpenTxns known = open.getOrDefault(coordinator, OpenTxns.UNKNOWN).merge(news);

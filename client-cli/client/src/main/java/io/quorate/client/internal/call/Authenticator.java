@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds the credential that all calls of a client carry, to every member. With a password it signs
- * in when a call needs a token, one request at a time. A call that finds no token pauses and asks
- * again, as it does when it finds no leader. Owned by the event loop, except for {@link #token()}.
+ * Holds the credential that a client sends with all calls, to all members. Given a password, it
+ * signs in when a call needs a token, with at most one sign-in in flight. Meanwhile the call backs
+ * off and retries, as when there is no leader. Owned by the event loop, except {@link #token()}.
  */
 public final class Authenticator {
 
@@ -170,8 +170,8 @@ public final class Authenticator {
     /**
      * Handles a failed sign-in. If authentication is disabled or unsupported, the client continues
      * anonymously. After any other failure, a client that was already anonymous stays anonymous
-     * until a member rejects its calls. Its user may just not exist yet, because an operator must
-     * first enable authentication and can only then add users.
+     * until a member rejects its calls. The reason is that the client's user may not exist yet: an
+     * operator can add users only after enabling authentication.
      */
     private void signInFailed(Failure why) {
         long nowNanos = System.nanoTime();

@@ -303,7 +303,9 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             call.cancel("given up by the caller", null);
         }
 
-        /** Tells the authenticator of a refusal, as the token may be stale. Returns the refusal. */
+        /**
+         * Reports a refusal to the authenticator, in case the token is stale. Returns {@code why}.
+         */
         private Input.Refused noted(Input.Refused why) {
             core.authenticator.refused(bearer, why.reason());
             return why;

@@ -91,7 +91,7 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
         }
     }
 
-    /** Cancels the call, unless it was never admitted and so has already failed. */
+    /** Cancels the call. Does nothing if the client refused to start the call. */
     @Override
     public void cancel() {
         if (isAdmitted) pipe.giveUp(piped);

@@ -70,7 +70,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
     /** Called when an attempt begins, to discard whatever earlier attempts received. */
     protected abstract void begun(ClientCall<Q, R> newAttempt);
 
-    /** The request of the attempt that begins now. */
+    /** The request to send in the attempt that is starting. */
     protected Q request() {
         return request;
     }
@@ -97,8 +97,8 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
     }
 
     /**
-     * Called when an attempt ends without an error. Returns the input for the call's state machine,
-     * which says whether a response arrived.
+     * Called when an attempt ends without an error. Returns the input that tells the call's state
+     * machine whether a response arrived.
      */
     protected abstract Input ended();
 
@@ -199,7 +199,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         }
     }
 
-    /** Gives the attempt up. It still ends with {@link #onClose}. */
+    /** Abandons the current attempt. {@link #onClose} is still called for that attempt. */
     protected void abandon() {
         link.abandon(attempt);
     }
@@ -276,7 +276,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
         return route.isPresent();
     }
 
-    /** Caches the keyspace's correct group, after the wrong group has refused an attempt. */
+    /** Caches which group holds a keyspace, after an attempt was sent to the wrong group. */
     void routed(KeyspaceRoute route) {
         core.routes.learn(route);
     }

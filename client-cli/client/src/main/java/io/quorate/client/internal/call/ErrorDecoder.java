@@ -37,8 +37,8 @@ import java.util.regex.Pattern;
 public final class ErrorDecoder {
 
     /**
-     * The suffix of the type URL of an {@link ErrorDetail}. It is a literal because asking the
-     * class would load and link all protobuf descriptors, which takes longer than the call.
+     * The suffix of the type URL of an {@link ErrorDetail}. Getting it from the generated class
+     * would load and link all protobuf descriptors, which takes longer than a call to the server.
      */
     static final String DETAIL_TYPE = "/quorate.v1.ErrorDetail";
 

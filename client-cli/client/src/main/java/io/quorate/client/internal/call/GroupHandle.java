@@ -80,7 +80,7 @@ public final class GroupHandle {
         routing.markAsRing();
     }
 
-    /** Whether the group's keyspace was deleted. The group's streams close themselves when idle. */
+    /** Whether the keyspace was deleted. Its streams are left to close themselves when idle. */
     public boolean hasEnded() {
         return hasEnded;
     }

@@ -14,17 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Polls for the members' addresses while the client is in use. So the client finds members that
- * have moved, even if none of them leads, or if no member is left at a configured address. Polling
- * also detects when an unresponsive endpoint is back. An idle client does not poll. Owned by the
- * event loop.
+ * Polls for the members' addresses while the client is in use, but not while it is idle. Polling
+ * finds members that have moved, even if there is no leader or all configured addresses are out of
+ * date. It also detects when an unresponsive endpoint is back. Owned by the event loop.
  */
 final class MemberDiscovery {
 
     /** How often to poll while a member is unresponsive, and the timeout of each poll. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** While all members respond, they are polled only once in this many poll intervals. */
+    /** While all members respond, poll them only once per this many {@code INTERVAL_NANOS}. */
     private static final int CALM_INTERVALS = 10;
 
     /** An unresponsive endpoint is probed once in this many poll intervals. */

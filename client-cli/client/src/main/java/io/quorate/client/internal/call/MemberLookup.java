@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 final class MemberLookup {
 
-    /** The hedging delay: without a response in this time, the next connection is tried too. */
+    /** How long a lookup waits for a response before it tries the next connection in parallel. */
     private static final long HEDGE_NANOS = 500_000_000L;
 
     /**
@@ -37,8 +37,8 @@ final class MemberLookup {
     private static final int REDIALS_FIRST = 3;
 
     /**
-     * A lookup reconnects at most this many times per cluster member. Behind a load balancer that
-     * picks members at random, only about 2 percent of lookups then miss the wanted member.
+     * A lookup reconnects at most this many times the number of members. If a load balancer picks a
+     * random member for each connection, only about 2 percent of lookups miss the wanted member.
      */
     private static final int ROUNDS_MAX = 4;
 
@@ -55,7 +55,7 @@ final class MemberLookup {
     private int dials;
     private int redialsMax = REDIALS_FIRST;
 
-    /** The number of reconnects since the last one that reached a new member. */
+    /** How many reconnects to load balancers were made since a new member was last reached. */
     private int redials;
 
     private boolean isOver;
@@ -75,7 +75,7 @@ final class MemberLookup {
         if (!target.member().equals(MemberLinks.ANY)) untried.addAll(otherEndpoints());
     }
 
-    /** The other configured endpoints, without the unresponsive ones unless all are. */
+    /** The configured endpoints except the target. Skips unresponsive ones if any responds. */
     private List<Endpoint> otherEndpoints() {
         List<Endpoint> others = new ArrayList<>(core.routing.configured());
         if (!others.stream().allMatch(core.routing::isSilent))

@@ -78,8 +78,8 @@ public final class MemberRequest<Q extends MessageLite, R> extends CallerTask
     }
 
     /**
-     * Whether the request changes state. It is then never retried, because a retry could be refused
-     * as "not done" although the first attempt took effect.
+     * Whether the request changes state. Such a request is never retried: if the first attempt took
+     * effect, the retry could be refused, and the caller would wrongly be told "not done".
      */
     private boolean isChange() {
         return request instanceof PromoteSiteRequest promotion && !promotion.getDryRun();

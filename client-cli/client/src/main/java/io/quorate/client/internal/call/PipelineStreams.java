@@ -20,9 +20,9 @@ public final class PipelineStreams {
     /**
      * The pipeline's stream to the group {@code to}.
      *
-     * @param turn a counter that orders the client's calls by their start
-     * @throws NotSentException if a later operation has already been sent to that group, so that
-     *     this one would be out of order
+     * @param turn the operation's position in the order in which the client's calls were started
+     * @throws NotSentException if an operation that was started later has already been sent to that
+     *     group, so that this one would be out of order
      */
     public synchronized BatchStream of(GroupHandle to, long turn) {
         if (isClosed) throw new NotSentException(Reason.CANCELLED, "the pipeline is closed");

@@ -68,8 +68,8 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
     }
 
     /**
-     * Creates a stand-in gRPC call for one attempt. It adds its request to this batch instead of
-     * sending it.
+     * Creates a stand-in gRPC call for one attempt. The stand-in does not send its request, but
+     * adds it to this batch.
      */
     public <Q extends MessageLite, R> ClientCall<Q, R> newAttempt(
             KvMethod<Q, R> verb, Call<Q, R> owner) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public final class RouteCheck {
 
-    /** The most members to ask about a route: a majority of a cluster of seven. */
+    /** The most members to ask which group holds a keyspace. Four is a majority of seven. */
     static final int RESPONSES_MAX = 4;
 
     /** How long a call keeps asking members to confirm which group holds a keyspace. */
@@ -42,9 +42,9 @@ public final class RouteCheck {
             responses = 0;
             firstNanos = nowNanos;
         }
-        // Discard a route to a deleted group only if the sender marked the route as unconfirmed. An
-        // unmarked route may still be current, because the metadata group keeps a route until the
-        // deletion is complete. Also, older releases never mark routes.
+        // Discard a route to a deleted group only if the reporting member marked it as unconfirmed.
+        // Without that mark, the route may still be current: the metadata group keeps a route until
+        // the group's deletion is complete. Also, older releases never set the mark.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);

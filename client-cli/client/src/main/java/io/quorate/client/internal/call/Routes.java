@@ -104,7 +104,7 @@ public final class Routes {
         of(route.getKeyspace()).learn(groupOf(route));
     }
 
-    /** Returns the number of a route's group, and records whether that group is a ring. */
+    /** Returns a route's group number, and records if the group serves a quorum keyspace. */
     int groupOf(KeyspaceRoute route) {
         int number = groupNumber(route.getGroup());
         if (route.getQuorum()) group(number).markAsRing();
@@ -129,8 +129,8 @@ public final class Routes {
     }
 
     /**
-     * Whether a route leads to a deleted group. Group numbers only grow, so a route is outdated if
-     * its group number is at most that of the keyspace's last deleted group.
+     * Whether a route leads to a deleted group. A keyspace that is created again gets a higher
+     * group number. So if one of its groups was deleted, its lower-numbered groups are gone too.
      */
     boolean hasEnded(KeyspaceRoute route) {
         return groupNumber(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);

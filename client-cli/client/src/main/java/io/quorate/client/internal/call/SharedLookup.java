@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A lookup that calls wait for before they can be sent. The client asks the cluster once for all of
- * them, and they continue in the order in which they came. Owned by the event loop.
+ * A lookup whose result several calls need before they can be sent. The client asks the cluster
+ * only once, then resumes the calls in arrival order. Owned by the event loop.
  */
 public final class SharedLookup<T> {
 
     /**
-     * How long a call keeps waiting after its deadline, in case the lookup fails. The lookup's
-     * error is more informative than a timeout.
+     * How long a call keeps waiting for the lookup after the call's deadline. If the lookup fails
+     * in that time, the call gets the lookup's error, which is more informative than a timeout.
      */
     private static final long GRACE_NANOS = 20_000_000L;
 

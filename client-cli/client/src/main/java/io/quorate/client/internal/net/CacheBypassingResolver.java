@@ -76,8 +76,8 @@ public final class CacheBypassingResolver implements HostNames {
     }
 
     /**
-     * Whether the host name has too few letters for this class's way of bypassing the JVM's DNS
-     * cache, which is to vary the letter case. False for an IP address.
+     * Whether the host name has too few letters to bypass the JVM's DNS cache by varying their
+     * case. False for an IP address.
      */
     private static boolean isShortName(String host) {
         long letters = host.chars().filter(Character::isLetter).count();
@@ -94,8 +94,9 @@ public final class CacheBypassingResolver implements HostNames {
     }
 
     /**
-     * Varies the letter case of a host name, to bypass the JVM's case-sensitive DNS cache. Each bit
-     * of {@code second} flips one letter. A name with too few letters changes less often.
+     * Varies the letter case of a host name, to bypass the JVM's case-sensitive DNS cache. Each of
+     * the five low bits of {@code second}, the current time, flips the case of one letter. So the
+     * spelling changes every second, or less often if the name has fewer than five letters.
      */
     static String spelled(String host, long second) {
         char[] name = host.toCharArray();

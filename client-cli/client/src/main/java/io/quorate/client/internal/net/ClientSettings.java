@@ -35,7 +35,7 @@ public record ClientSettings(
         CallTimer callTimer,
         Runnable reconnected) {
 
-    /** A user and a password, or an API key if there is no user. */
+    /** A credential. {@code secret} is the user's password, or an API key if there is no user. */
     public record Login(Optional<String> user, String secret) {
 
         /** Never shows the secret. */

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps secrets off a plaintext connection that leaves this machine. An attempt that carries a
- * secret fails as if the address were unreachable. If the address came from a redirect, the client
- * then asks the redirecting member to forward the call instead.
+ * Keeps secrets off a plaintext connection to another machine. A call attempt that carries a secret
+ * is not sent, and fails as if the address were unreachable. If a member had redirected the client
+ * to that address, the client then asks that member to forward the call.
  *
  * @param hasCredentials whether every call of the client has a secret
  * @param loop runs a task on the event loop, after the current one

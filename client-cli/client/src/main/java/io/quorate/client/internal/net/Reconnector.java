@@ -12,8 +12,8 @@ import io.quorate.client.core.Routing;
 final class Reconnector {
 
     /**
-     * The rate limit for reconnects, as the least average time between two of them. The rate is
-     * limited because gRPC keeps each old connection open for 5 s.
+     * The rate limit for reconnects: on average, at most one in this time. Without a limit, old
+     * connections would pile up, because gRPC keeps each of them open for 5 s.
      */
     private static final long PACE_NANOS = 1_000_000_000L;
 
@@ -67,7 +67,7 @@ final class Reconnector {
         channel.enterIdle();
     }
 
-    /** Starts the handshake timeout, when an attempt has to wait for a connection. */
+    /** Called when a request has to wait for a connection. Starts the handshake timeout. */
     void connecting() {
         if (isWatching || !links.routing.mayBeBalanced(endpoint)) return;
         isWatching = true;

@@ -37,7 +37,7 @@ final class SystemLookup {
 
     /** The addresses, the best first. None if the system knows none, is slow or cannot be asked. */
     List<InetAddress> find(String host) {
-        // A JVM with its own hosts file does not ask the system.
+        // A JVM with its own hosts file bypasses the system's resolver, so do the same here.
         if (System.getProperty("jdk.net.hosts.file") != null) return List.of();
         if (!Files.isExecutable(program)) return List.of();
         try {

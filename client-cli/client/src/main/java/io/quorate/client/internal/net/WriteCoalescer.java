@@ -56,9 +56,9 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Moves this handler so that writes pass through it before they reach the TLS handler. gRPC
-     * adds the two handlers in the opposite order. Called at the first flush, which is the TLS
-     * handshake. The TLS handler could coalesce the buffers too, but at a greater cost.
+     * Moves this handler so that writes pass through it before the TLS handler; gRPC installs the
+     * two in the opposite order. Coalescing here is cheaper than leaving it to the TLS handler.
+     * Called at the first flush, which sends the TLS handshake.
      */
     private void moveAboveTls(ChannelPipeline pipeline) {
         ChannelHandlerContext tls = pipeline.context(SslHandler.class);

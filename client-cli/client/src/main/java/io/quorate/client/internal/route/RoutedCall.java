@@ -125,9 +125,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     /**
-     * Whether to send a call to group 1, the default group, although the call's keyspace was not
-     * found. All keyspaces in group 1 share one set of leases and one MVCC history. So lease and
-     * history calls still work after such a keyspace is deleted. False if the keyspace had its own
+     * Whether a call whose keyspace was not found should go to group 1, the default group, instead
+     * of failing. All keyspaces in group 1 share their leases and MVCC history, so calls about
+     * leases or history still work after the keyspace is deleted. False if the keyspace had its own
      * group.
      */
     private boolean firstGroupStandsIn(Failure why) {

@@ -15,7 +15,8 @@ public enum RoutingMode {
     BY_DIRECTORY,
     /**
      * The client takes the keyspace's group from its cache, or else looks it up before sending.
-     * Used for a request that names no keyspace, or that must stay in order with others.
+     * Used when the request message has no keyspace field for the server to check, as with leases.
+     * Also used for requests that must stay in order.
      */
     KNOWN,
     /**
