@@ -6,6 +6,7 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerStreamTracer;
@@ -88,26 +89,29 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** Starts the call with all its requests. The call may end before this method returns. */
     public void start(ServerCallHandler<Q, A> handler, Metadata headers, List<Q> all) {
         requests.addAll(all);
-        inContext(() -> service = Optional.of(handler.startCall(this, headers)));
-        deliver();
+        inContext(
+                () -> {
+                    service = Optional.of(handler.startCall(this, headers));
+                    deliver();
+                });
     }
 
     @Override
     public void request(int messages) {
         requested += messages;
-        deliver();
+        if (!isDelivering && service.isPresent() && !requests.isEmpty()) inContext(this::deliver);
     }
 
+    /** Passes the service as many requests as it has asked for. Runs in the call's context. */
     private void deliver() {
-        if (isDelivering || service.isEmpty()) return;
         isDelivering = true;
+        Listener<Q> listener = service.orElseThrow();
         while (!isEnded && requested > 0 && !requests.isEmpty()) {
             requested--;
-            Q request = requests.remove();
-            toService(its -> its.onMessage(counted(request)));
+            listener.onMessage(counted(requests.remove()));
             if (!requests.isEmpty()) continue;
             caller.sent();
-            if (!isEnded) toService(Listener::onHalfClose);
+            if (!isEnded) listener.onHalfClose();
         }
         isDelivering = false;
     }
@@ -201,6 +205,11 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         }
         if (isEnded) return;
         isEnded = true;
+        if (status.isOk() && mayCompleteAtOnce()) {
+            caller.ended(Optional.empty());
+            toService(Listener::onComplete);
+            return;
+        }
         // As in gRPC, a call counts toward the memory limits until its client reads the responses.
         if (tracers.isEmpty() || caller.isReady()) end(status, Listener::onComplete);
         else unreadEnd = Optional.of(status);
@@ -208,6 +217,14 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
                 status.isOk()
                         ? Optional.empty()
                         : Optional.of(status.asRuntimeException(trailers)));
+    }
+
+    /**
+     * Whether a call that has succeeded needs no later task to end it. A unary service has nothing
+     * left to do then, and a call without tracers has no memory to release.
+     */
+    private boolean mayCompleteAtOnce() {
+        return method.getType() == MethodType.UNARY && tracers.isEmpty() && service.isPresent();
     }
 
     /** Runs a task on the loop. If the loop has ended, the task no longer matters. */

@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -355,17 +356,27 @@ public final class EtcdApi {
                 method,
                 (call, _) ->
                         ServerCalls.asyncUnaryCall(
-                                (request, responses) -> {
-                                    var result =
-                                            precondition
-                                                    .apply(call, request)
-                                                    .thenCompose(_ -> serve.apply(call, request));
-                                    whenDone(
-                                            call,
-                                            result,
-                                            responses,
-                                            its -> call.respond(responses, its));
-                                }));
+                                (request, responses) ->
+                                        respond(
+                                                call,
+                                                precondition.apply(call, request),
+                                                () -> serve.apply(call, request),
+                                                responses)));
+    }
+
+    /** Serves a unary call. It is usually ready at once, and then needs no future to wait. */
+    private static <A extends Message> void respond(
+            EtcdCall call,
+            CompletableFuture<Void> ready,
+            Supplier<CompletableFuture<A>> serve,
+            StreamObserver<A> responses) {
+        try {
+            boolean isReady = ready.state() == Future.State.SUCCESS;
+            var response = isReady ? serve.get() : ready.thenCompose(_ -> serve.get());
+            whenDone(call, response, responses, its -> call.respond(responses, its));
+        } catch (StatusRuntimeException refusal) {
+            fail(call, responses, refusal);
+        }
     }
 
     private <Q, A> void add(

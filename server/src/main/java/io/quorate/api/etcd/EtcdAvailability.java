@@ -1,7 +1,5 @@
 package io.quorate.api.etcd;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
@@ -94,6 +92,11 @@ final class EtcdAvailability {
         return wasBehind;
     }
 
+    /** Whether this member has caught up since its start, and is still in the cluster. */
+    boolean isServing() {
+        return hasCaughtUp && !turnsAway();
+    }
+
     boolean turnsAway() {
         return first.isRemoved().getAsBoolean() || isBehind();
     }
@@ -103,7 +106,6 @@ final class EtcdAvailability {
      * Fails if this member is far behind or was removed from the cluster.
      */
     CompletableFuture<Void> admit() {
-        if (hasCaughtUp && !turnsAway()) return completedFuture(null);
         return settled.thenRun(
                 () -> {
                     if (turnsAway()) throw turnedAway();
