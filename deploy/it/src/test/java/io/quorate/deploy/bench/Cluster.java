@@ -250,6 +250,11 @@ final class Cluster implements AutoCloseable {
         return pids().stream().map(ProcessStats::cpu).reduce(Duration.ZERO, Duration::plus);
     }
 
+    /** The part of {@link #cpu} that the JIT compilers have taken. */
+    Duration compilerCpu() {
+        return pids().stream().map(ProcessStats::compilerCpu).reduce(Duration.ZERO, Duration::plus);
+    }
+
     /** The resident memory of the node that has most. */
     long residentBytesMax() {
         return pids().stream().mapToLong(ProcessStats::residentBytes).max().orElseThrow();

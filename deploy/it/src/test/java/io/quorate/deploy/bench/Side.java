@@ -16,10 +16,21 @@ import java.util.List;
 record Side(Cluster cluster, Program load) {
 
     /** The processor time that a side has taken up to a moment. */
-    record Usage(long atNanos, Duration nodes, Duration client) {}
+    record Usage(long atNanos, Duration nodes, Duration compilers, Duration client) {
+
+        /** The share of the nodes' time since {@code before} that their JIT compilers took. */
+        double compilerPercentSince(Usage before) {
+            long all = nodes.minus(before.nodes).toMillis();
+            return 100.0 * compilers.minus(before.compilers).toMillis() / Math.max(1, all);
+        }
+    }
 
     Usage usage() {
-        return new Usage(System.nanoTime(), cluster.cpu(), ProcessStats.cpu(load.process().pid()));
+        return new Usage(
+                System.nanoTime(),
+                cluster.cpu(),
+                cluster.compilerCpu(),
+                ProcessStats.cpu(load.process().pid()));
     }
 
     /** Lets each side run once for this long. The last one goes on running. */

@@ -26,6 +26,9 @@ import java.util.stream.IntStream;
                 changes treats them alike. Times count a store's own turns. The tables have the
                 median and the range of the rounds, and the ratio of the first store to each.
 
+                Before each load is measured, all stores run it for the same time: until the JIT
+                compilers of each take under 5 percent of its nodes' processor time.
+
                 Stores:
                   quorate     the Java client as it comes, which batches under load
                   unary       the Java client with a call for each request
@@ -55,16 +58,20 @@ final class StoreComparison extends Scenario {
 
     private static final int STEP_SECONDS = 5;
 
+    /** The table of the new clusters shows so many steps. */
+    private static final int STEPS_SHOWN = 12;
+
+    /** Nodes are warm if their compilers took less than this share in the last two steps. */
+    private static final int COMPILER_PERCENT_MAX = 5;
+
     @Parameters(paramLabel = "STORE", arity = "1..*", description = "The stores.")
     List<Participant.Choice> stores;
 
     @Option(names = "--loads", split = ",", description = "The loads.")
     List<String> loads = List.of("put", "get", "put-1");
 
-    @Option(
-            names = "--warmup",
-            description = "Seconds before puts are measured; a third of it before other loads.")
-    int warmup = 60;
+    @Option(names = "--warmup", description = "The longest warm-up of each load, in seconds.")
+    int warmup = 600;
 
     @Option(names = "--rounds", description = "Rounds of each load.")
     int rounds = 5;
@@ -105,16 +112,42 @@ final class StoreComparison extends Scenario {
             all.add(Participant.start(choice, directory(), members, keys, valueBytes));
         }
         all.forEach(one -> one.side().signal("STOP"));
-        List<List<Turn>> first = takeTurns("put", warmup);
+        List<List<Turn>> first = warmUp("put");
         reportWarmUp(first);
         while (!first.stream().allMatch(turns -> turns.getLast().hasAllKeys()))
             first = takeTurns("put", 1);
         for (String load : LOADS) {
             if (!loads.contains(load)) continue;
-            if (!load.equals("put")) takeTurns(load, Math.ceilDiv(warmup, 3));
+            if (!load.equals("put")) warmUp(load);
             measure(load);
         }
         check(failures.isEmpty(), "requests failed, so the figures say little: " + failures);
+    }
+
+    /** Runs a load until all nodes are warm, or the time is up. Returns each store's turns. */
+    private List<List<Turn>> warmUp(String load) throws IOException {
+        List<List<Turn>> turns = all.stream().<List<Turn>>map(_ -> new ArrayList<>()).toList();
+        int done = 0;
+        int warmSteps = 0;
+        while (done < warmup && (warmSteps < 2 || done < COLD_SECONDS)) {
+            int step = Math.min(STEP_SECONDS, warmup - done);
+            List<Usage> before = usages();
+            List<List<Turn>> more = takeTurns(load, step);
+            List<Usage> after = usages();
+            warmSteps++;
+            for (int i = 0; i < all.size(); i++) {
+                turns.get(i).addAll(more.get(i));
+                if (after.get(i).compilerPercentSince(before.get(i)) >= COMPILER_PERCENT_MAX)
+                    warmSteps = 0;
+            }
+            done += step;
+        }
+        print("%n%s: %s after %d s", load, warmSteps < 2 ? "not warm" : "warm", done);
+        return turns;
+    }
+
+    private List<Usage> usages() {
+        return all.stream().map(one -> one.side().usage()).toList();
     }
 
     /** Returns the turns of each store. */
@@ -147,6 +180,7 @@ final class StoreComparison extends Scenario {
         for (int i = 0; i < all.size(); i++) {
             String steps =
                     Lists.partition(turns.get(i), STEP_SECONDS * turnsPerSecond).stream()
+                            .limit(STEPS_SHOWN)
                             .map(step -> "%.1f".formatted(Turn.perSecond(step) / 1e3))
                             .collect(joining(" "));
             print(
@@ -156,7 +190,7 @@ final class StoreComparison extends Scenario {
     }
 
     private void measure(String load) throws IOException {
-        List<Usage> before = all.stream().map(one -> one.side().usage()).toList();
+        List<Usage> before = usages();
         List<List<Turn>> turns = takeTurns(load, rounds * seconds);
         List<List<Double>> rates =
                 turns.stream()
@@ -167,13 +201,21 @@ final class StoreComparison extends Scenario {
                                                 .toList())
                         .toList();
         printHead(
-                load, "a second", "ratio", "p50, ms", "p99, ms", "nodes, µs", "client, µs", "MiB");
+                load,
+                "a second",
+                "ratio",
+                "p50, ms",
+                "p99, ms",
+                "nodes, µs",
+                "compilers, %",
+                "client, µs",
+                "MiB");
         for (int i = 0; i < all.size(); i++) {
             List<Double> its = rates.get(i);
             Usage after = all.get(i).side().usage();
             double requests = (double) Turn.requestsOf(turns.get(i));
             print(
-                    "| %s | %s | %s | %.2f | %.1f | %.1f | %.1f | %d |",
+                    "| %s | %s | %s | %.2f | %.1f | %.2f | %.0f | %.1f | %d |",
                     all.get(i).name(),
                     Samples.of(its, rate -> rate).spread("%,.0f"),
                     Samples.of(
@@ -183,6 +225,7 @@ final class StoreComparison extends Scenario {
                     Turn.millisAt(50, turns.get(i)),
                     Turn.millisAt(99, turns.get(i)),
                     after.nodes().minus(before.get(i).nodes()).toNanos() / 1e3 / requests,
+                    after.compilerPercentSince(before.get(i)),
                     after.client().minus(before.get(i).client()).toNanos() / 1e3 / requests,
                     all.get(i).side().cluster().residentBytesMax() >> 20);
         }

@@ -6,13 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What a running process takes of the machine. */
 public final class ProcessStats {
 
     private static final Pattern GENERATION_USED =
             Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
+
+    /** A compiler thread's line in /proc. Its times are the 12th and 13th field after the name. */
+    private static final Pattern COMPILER_STAT =
+            Pattern.compile("\\(C[12] Compiler[^)]*\\)(?: \\S+){11} (?<user>\\d+) (?<system>\\d+)");
+
+    /** The unit of the times in /proc. */
+    private static final Duration TICK = Duration.ofMillis(10);
 
     private ProcessStats() {}
 
@@ -21,6 +30,25 @@ public final class ProcessStats {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow(() -> new AssertionError("process " + pid + " has ended"));
+    }
+
+    /** The processor time of its JIT compiler threads so far; zero if it is not a JVM. */
+    public static Duration compilerCpu(long pid) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            return TICK.multipliedBy(threads.mapToLong(ProcessStats::compilerTicks).sum());
+        } catch (IOException gone) {
+            throw new UncheckedIOException(gone);
+        }
+    }
+
+    private static long compilerTicks(Path thread) {
+        try {
+            Matcher stat = COMPILER_STAT.matcher(Files.readString(thread.resolve("stat")));
+            if (!stat.find()) return 0;
+            return Long.parseLong(stat.group("user")) + Long.parseLong(stat.group("system"));
+        } catch (IOException ended) {
+            return 0;
+        }
     }
 
     /** What a full collection leaves of a node's heap, in bytes. */
