@@ -39,11 +39,15 @@ public record HeaderChecks(
 
     /** Throws a gRPC error if the call's headers fail a check. */
     void check(MethodSpec<?> spec, Metadata headers) {
+        // A node that has lost its disk would report a cluster without groups, sites or users.
+        Optional<StatusRuntimeException> lost = lostDisk.get();
+        if (lost.isPresent() && !MethodSpecs.isOfGrpc(spec.method())) throw lost.get();
+
         // Refuse a call meant for another cluster, as an address may have been reused. Older
         // clients send no cluster id.
         String cluster = headers.get(ClusterHeader.KEY);
         if (cluster != null && !cluster.equals(ClusterHeader.text(clusterId)))
-            throw lostDisk.get().orElseGet(() -> wrongCluster(cluster));
+            throw lost.orElseGet(() -> wrongCluster(cluster));
 
         // The epoch rises at each failover or restore. Refuse a client that has seen a later epoch
         // than this node has: another site may have been promoted without this node knowing.

@@ -191,11 +191,16 @@ public final class MethodSpecs {
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
+        if (isOfGrpc(method)) return read(method);
         String name = method.getFullMethodName();
-        if (name.startsWith("grpc.")) return read(method);
         var row = (MethodSpec<Q>) BY_NAME.get(name);
         if (row == null) throw new IllegalStateException(name + " has no row in MethodSpecs");
         return row;
+    }
+
+    /** Whether a method belongs to gRPC's own health or reflection service. */
+    static boolean isOfGrpc(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName().startsWith("grpc.");
     }
 
     public static boolean isReadOnly(MethodDescriptor<?, ?> method) {

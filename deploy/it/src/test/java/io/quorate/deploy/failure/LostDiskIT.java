@@ -130,6 +130,9 @@ class LostDiskIT {
                     () -> other.log().lines().anyMatch(it -> isRefusal(it, line)));
         }
         assertFalse(wiped.isReady());
+        ProgramResult groups =
+                InProcessKvctl.kvctl(wiped.clientAddress(), "group", "list", "--timeout", "2s");
+        assertEquals(3, groups.exitCode(), groups::toString);
     }
 
     private static boolean isRefusal(String logged, String hello) {
