@@ -1036,6 +1036,25 @@ tests:
       - expr: 'ALERTS{alertname="QuorateTransactionStuck", alertstate="firing"}'
         eval_time: 5m
         exp_samples: []
+  - name: A member whose disk hangs raises no alerts about its stale state
+    interval: 1m
+    input_series:
+      - series: 'quorate_transactions_oldest_seconds{job="quorate", instance="n1"}'
+        values: "0+60x10"
+      - series: 'quorate_digest_age_seconds{job="quorate", instance="n1"}'
+        values: "0+60x10"
+      - series: 'quorate_disk_wal_stalled{job="quorate", instance="n1"}'
+        values: "1+0x10"
+      - series: 'quorate_disk_wal_full{job="quorate", instance="n1"}'
+        values: "0+0x10"
+      - series: 'quorate_server_is_refused{job="quorate", instance="n1"}'
+        values: "0+0x10"
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples:
+          - labels: '{alertname="QuorateDiskHangs"}'
+            value: 1
   - name: QuorateStandbyLags is raised
     interval: 1m
     input_series:

@@ -236,9 +236,11 @@ groups:
           severity: critical
         annotations:
           summary: "The disk of {{ $labels.instance }} gave back other rows than were written"
+      # A member that takes no part cannot compare its state, and has an alert of its own.
       - alert: QuorateStatesNotCompared
         expr: >-
           quorate_digest_age_seconds > 60
+          unless on (job, instance) (quorate_disk_wal_stalled + quorate_disk_wal_full + quorate_server_is_refused > 0)
         for: 1m
         labels:
           severity: warning
@@ -306,9 +308,11 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit log, or has lost lines of it"
+      # A member that cannot write its journal does not see transactions end.
       - alert: QuorateTransactionStuck
         expr: >-
           quorate_transactions_oldest_seconds > 30
+          unless on (job, instance) (quorate_disk_wal_stalled + quorate_disk_wal_full > 0)
         for: 1m
         labels:
           severity: warning
