@@ -8,7 +8,6 @@ import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.store.StoreStats;
 import io.quorate.replica.journal.JournalCorruptException;
 
 import org.slf4j.Logger;
@@ -95,11 +94,7 @@ final class GroupHost {
     private void checkHistory() {
         File disk = dataDir().toFile();
         if (disk.getTotalSpace() == 0) return;
-        long bytes =
-                replicas.ofKind(HostedGroup.class)
-                        .flatMap(group -> group.storeStats().stream())
-                        .mapToLong(StoreStats::historyBytes)
-                        .sum();
+        long bytes = replicas.ofKind(HostedGroup.class).mapToLong(HostedGroup::historyBytes).sum();
         historyAlarm.check(bytes, disk.getUsableSpace());
     }
 

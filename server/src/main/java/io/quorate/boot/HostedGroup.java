@@ -46,6 +46,7 @@ final class HostedGroup extends HostedReplica {
     private final Engine engine;
     private final Replica replica;
     private final LoopValue<ReplicaStatus> status;
+    private final LoopValue<Long> liveBytes;
     private final ServedGroup served;
     private final CatchUpCheck catchUp;
     private final DigestMetrics digests;
@@ -84,6 +85,8 @@ final class HostedGroup extends HostedReplica {
                 new Replica(
                         self, id, engine, state, ports, node.budgets().limits(), shares.quotas());
         this.status = new LoopValue<>(node.threads().eventLoop(), replica::status);
+        this.liveBytes =
+                new LoopValue<>(node.threads().eventLoop(), () -> state.keyspaces().bytes());
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
         var snapshots = new StateThreadSnapshots(states);
         var disk = node.threads().diskStats().of(id, state);
@@ -94,6 +97,11 @@ final class HostedGroup extends HostedReplica {
     /** The replica's status. Any thread may call this. */
     ReplicaStatus status() {
         return status.get();
+    }
+
+    /** The size of the files that hold old revisions. Any thread may call this. */
+    long historyBytes() {
+        return storeStats().map(stats -> stats.historyBytes(liveBytes.get())).orElse(0L);
     }
 
     /** The replica's sample for the metrics and the console. Call only on the event loop. */

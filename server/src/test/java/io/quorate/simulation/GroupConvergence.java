@@ -10,6 +10,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Usage;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.StoredValues;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -251,6 +252,8 @@ final class GroupConvergence {
         try (KeyValueView view = replica(host).state().view()) {
             int left = view.purgePage(ChangeId.first(0), 1).rows();
             InvariantViolation.require(left == 0, "%s says that all is removed", host.id());
+            if (StoredValues.requireNoOrphans(view.store(), view.compactedRevision()) > 0)
+                world.hit(Situation.VALUES_SEPARATED);
         }
     }
 
@@ -264,6 +267,7 @@ final class GroupConvergence {
             for (KeyVersion each : cursor.next(Integer.MAX_VALUE, Integer.MAX_VALUE).versions()) {
                 held.put(each.key(), each.version().value());
             }
+            var _ = StoredValues.requireReachable(view.store(), view.compactedRevision());
             long revision = world.history().revisionAt(appliedIndex);
             InvariantViolation.require(
                     view.revision() == revision

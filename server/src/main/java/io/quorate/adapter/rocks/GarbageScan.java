@@ -69,9 +69,14 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
         }
 
         boolean isWorthCompacting() {
-            long garbage = weighted(storedBytes - liveBytes);
-            return garbage >= GARBAGE_BYTES_MIN && garbage >= storedBytes / GARBAGE_PART;
+            return isWorthFreeing(storedBytes - liveBytes, storedBytes);
         }
+    }
+
+    /** Whether files of {@code storedBytes} have enough garbage to be rewritten. */
+    boolean isWorthFreeing(long garbageBytes, long storedBytes) {
+        long garbage = weighted(garbageBytes);
+        return garbage >= GARBAGE_BYTES_MIN && garbage >= storedBytes / GARBAGE_PART;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.quorate.adapter.rocks;
 
+import static io.quorate.adapter.rocks.BlobFiles.FILE_BYTES_MAX;
+
 import io.quorate.core.store.ColumnFamily;
 
 import org.rocksdb.ColumnFamilyHandle;
@@ -12,7 +14,7 @@ import java.io.File;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -23,8 +25,8 @@ import java.util.stream.Stream;
  * flush would leave one more file.
  *
  * <p>A column family that may have garbage gets a pass: a {@link GarbageScan} goes through it step
- * by step, and each range with enough garbage is compacted. One thread at a time compacts; any
- * thread may request a pass.
+ * by step, and each range with enough garbage is compacted. A pass over VALUES frees {@link
+ * BlobFiles} instead. One thread at a time compacts; any thread may request a pass.
  */
 final class ManualCompactor implements AutoCloseable {
 
@@ -57,8 +59,7 @@ final class ManualCompactor implements AutoCloseable {
 
     private final RocksDB db;
     private final File directory;
-    private final List<FamilyPasses> families;
-    private final FamilyPasses changes;
+    private final List<FamilyPasses> families = new CopyOnWriteArrayList<>();
     private final CompactRangeOptions options =
             new CompactRangeOptions()
                     .setExclusiveManualCompaction(false)
@@ -67,21 +68,18 @@ final class ManualCompactor implements AutoCloseable {
 
     private volatile boolean mayHaveSmallFiles = true;
 
-    ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
+    ManualCompactor(RocksDB db) {
         this.db = db;
         this.directory = new File(db.getName());
-        // Compact CHANGES and HISTORY first: compacting them needs almost no free disk space.
-        this.families =
-                Stream.of(
-                                ColumnFamily.CHANGES,
-                                ColumnFamily.HISTORY,
-                                ColumnFamily.LATEST,
-                                ColumnFamily.META)
-                        .map(family -> new FamilyPasses(family, handles.apply(family)))
-                        .toList();
-        this.changes = families.getFirst();
         // This call allocates RocksDB's cancel flag, which must exist before a compaction starts.
         options.setCanceled(false);
+    }
+
+    /** Adds a family. Those that need almost no free disk space to be compacted come first. */
+    void add(ColumnFamily family, ColumnFamilyHandle handle) {
+        var passes = new FamilyPasses(family, handle);
+        if (family == ColumnFamily.LATEST || family == ColumnFamily.META) families.add(passes);
+        else families.addFirst(passes);
     }
 
     /**
@@ -92,7 +90,7 @@ final class ManualCompactor implements AutoCloseable {
         boolean isNew = false;
         for (FamilyPasses of : families) {
             boolean deletes = batch.deletesIn(of.family);
-            boolean mayOverwrite = batch.putsIn(of.family) && of != changes;
+            boolean mayOverwrite = batch.putsIn(of.family) && !of.isAppendOnly();
             if (deletes) of.hasDeletes = true;
             if (mayOverwrite && !of.isWritten) of.isWritten = true;
             if (of.isRequested || !(deletes || mayOverwrite)) continue;
@@ -172,6 +170,11 @@ final class ManualCompactor implements AutoCloseable {
             this.scan = new GarbageScan(db, handle, ManualCompactor.this::isShortOfSpace);
         }
 
+        /** Whether the family is sorted by revision, so that no row is ever overwritten. */
+        boolean isAppendOnly() {
+            return family == ColumnFamily.CHANGES || family == ColumnFamily.VALUES;
+        }
+
         boolean isDue() {
             if (isRunning || !isRequested) return isRunning;
             long now = System.nanoTime();
@@ -188,22 +191,53 @@ final class ManualCompactor implements AutoCloseable {
          * scan cannot start, because an open RocksDB snapshot still needs the deleted rows.
          */
         boolean step() throws RocksDBException {
-            if (!isRunning && !begin()) return false;
+            boolean isFirstStep = !isRunning;
+            if (isFirstStep && !begin()) return false;
             long begun = System.nanoTime();
             // Clear isRunning first, so that the scan stops if the code below throws.
             isRunning = false;
             try {
-                GarbageScan.Usage range = scan.next(next);
-                if (range.isWorthCompacting()) compact(range);
-                next = range.to;
-                // The column family CHANGES is sorted by revision, and only its oldest rows are
-                // deleted. So once a range is mostly live rows, the scan can stop.
-                boolean isRestLive = this == changes && !range.isWorthCompacting();
-                isRunning = !range.isLast() && !isRestLive;
+                if (family != ColumnFamily.VALUES) isRunning = compactNextRange();
+                else isRunning = isFirstStep ? compactIndex() : collectBlobs();
                 return true;
             } finally {
                 throttle.worked(begun, System.nanoTime());
             }
+        }
+
+        /** Returns whether the pass goes on. */
+        private boolean compactNextRange() throws RocksDBException {
+            GarbageScan.Usage range = scan.next(next);
+            if (range.isWorthCompacting()) compact(range);
+            next = range.to;
+            // The column family CHANGES is sorted by revision, and only its oldest rows are
+            // deleted. So once a range is mostly live rows, the scan can stop.
+            boolean isRestLive = family == ColumnFamily.CHANGES && !range.isWorthCompacting();
+            return !range.isLast() && !isRestLive;
+        }
+
+        /** Compacts the index of the blob files, so that RocksDB counts their garbage. */
+        private boolean compactIndex() throws RocksDBException {
+            return rewrite(
+                    scan.storedBytes(GarbageScan.FIRST, GarbageScan.END),
+                    () -> db.compactRange(handle, null, null, options));
+        }
+
+        /**
+         * Rewrites the oldest quarter of the blob files if that is due, or fewer if the disk is
+         * short of space. Returns whether it rewrote any.
+         */
+        private boolean collectBlobs() throws RocksDBException {
+            var blobs = new BlobFiles(db, handle);
+            if (!scan.isWorthFreeing(blobs.garbageBytes(), blobs.bytes()) && !blobs.areTooMany())
+                return false;
+            long liveBytes = blobs.bytes() - blobs.garbageBytes();
+            long bytesMax = Math.min(STEP_BYTES_MAX, freeBytes() / 2);
+            long filesMax = liveBytes < bytesMax ? Long.MAX_VALUE : bytesMax / FILE_BYTES_MAX;
+            long files = Math.max(1, Math.min(blobs.count() / 4, filesMax));
+            return rewrite(
+                    Math.min(liveBytes, files * FILE_BYTES_MAX),
+                    () -> blobs.collect(files, options));
         }
 
         /**
@@ -224,12 +258,23 @@ final class ManualCompactor implements AutoCloseable {
 
         private void compact(GarbageScan.Usage range) throws RocksDBException {
             double livePart = (double) range.liveBytes / range.storedBytes;
+            rewrite(
+                    (long) (livePart * bytesOfFilesAround(range)),
+                    () -> db.compactRange(handle, range.from, range.to, options));
+        }
+
+        /**
+         * Runs a compaction that writes about this many bytes, and returns false if the disk has no
+         * room for them. Requests another pass if garbage may remain.
+         */
+        private boolean rewrite(long bytes, RocksStore.Attempt compaction) throws RocksDBException {
             boolean isFreed = false;
             try {
-                if (!hasSpaceFor((long) (livePart * bytesOfFilesAround(range)))) return;
+                if (!hasSpaceFor(bytes)) return false;
                 boolean isInView = oldestView() < db.getLatestSequenceNumber();
-                db.compactRange(handle, range.from, range.to, options);
+                compaction.run();
                 isFreed = !isInView;
+                return true;
             } finally {
                 hasGarbage |= !isFreed;
                 if (!isFreed) isRequested = true;
@@ -275,36 +320,44 @@ final class ManualCompactor implements AutoCloseable {
         return freeBytes() > needed + FREE_BYTES_MIN;
     }
 
+    /** Merges small files in the families that have one more after each flush. True if it did. */
+    private boolean mergeSmallFiles() throws RocksDBException {
+        for (FamilyPasses of : families) {
+            if (new BlobFiles(db, of.handle).areTooMany()) of.isRequested = true;
+            if (of.isAppendOnly() && mergeSmallFiles(of)) return true;
+        }
+        return false;
+    }
+
     /**
      * Merges some small SST files if there are too many. Picks the files whose key ranges are
      * closest together, because the merge also rewrites all data between those ranges. Returns
      * whether the number of small files fell.
      */
-    private boolean mergeSmallFiles() throws RocksDBException {
-        List<SstFileMetaData> small = smallFiles();
+    private boolean mergeSmallFiles(FamilyPasses of) throws RocksDBException {
+        List<SstFileMetaData> small = smallFiles(of);
         if (small.size() <= SMALL_FILES_MAX) return false;
         List<SstFileMetaData> closest =
                 small.stream()
                         .gather(Gatherers.windowFixed(MERGED_FILES))
                         .filter(files -> files.size() == MERGED_FILES)
-                        .min(Comparator.comparingLong(this::bytesSpannedBy))
+                        .min(Comparator.comparingLong(files -> bytesSpannedBy(of, files)))
                         .orElseThrow();
-        if (isShortOfSpace() || !hasSpaceFor(bytesSpannedBy(closest))) return false;
+        if (isShortOfSpace() || !hasSpaceFor(bytesSpannedBy(of, closest))) return false;
         db.compactRange(
-                changes.handle,
+                of.handle,
                 closest.getFirst().smallestKey(),
                 closest.getLast().largestKey(),
                 options);
-        return smallFiles().size() < small.size();
+        return smallFiles(of).size() < small.size();
     }
 
-    private long bytesSpannedBy(List<SstFileMetaData> files) {
-        return changes.scan.storedBytes(
-                files.getFirst().smallestKey(), files.getLast().largestKey());
+    private static long bytesSpannedBy(FamilyPasses of, List<SstFileMetaData> files) {
+        return of.scan.storedBytes(files.getFirst().smallestKey(), files.getLast().largestKey());
     }
 
-    private List<SstFileMetaData> smallFiles() {
-        return changes.files()
+    private static List<SstFileMetaData> smallFiles(FamilyPasses of) {
+        return of.files()
                 .filter(file -> file.size() <= SMALL_FILE_BYTES_MAX)
                 .sorted(Comparator.comparing(SstFileMetaData::smallestKey, Arrays::compareUnsigned))
                 .toList();

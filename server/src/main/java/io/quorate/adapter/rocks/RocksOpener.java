@@ -31,8 +31,8 @@ final class RocksOpener {
             throws StoreOpenException {
         RocksDB.loadLibrary();
         boolean isNew = !exists(directory);
-        if (!isNew) requireKnownFamilies(directory);
-        RocksStore store = open(directory, budget, listener, RocksDB::open);
+        boolean hasValues = !isNew && hasValues(directory);
+        RocksStore store = open(directory, hasValues, budget, listener, RocksDB::open);
         store.ensureFormat();
         budget.scheduleCompaction(store);
         return store;
@@ -41,8 +41,8 @@ final class RocksOpener {
     /** Opens an existing database for reads only, without writes, flushes and compactions. */
     static RocksStore openToRead(Path directory, RocksBudget budget) throws StoreOpenException {
         RocksDB.loadLibrary();
-        requireKnownFamilies(directory);
-        return open(directory, budget, StoreListener.NONE, RocksDB::openReadOnly);
+        return open(
+                directory, hasValues(directory), budget, StoreListener.NONE, RocksDB::openReadOnly);
     }
 
     private interface OpenFunction {
@@ -55,12 +55,17 @@ final class RocksOpener {
     }
 
     private static RocksStore open(
-            Path directory, RocksBudget budget, StoreListener listener, OpenFunction openFunction)
+            Path directory,
+            boolean hasValues,
+            RocksBudget budget,
+            StoreListener listener,
+            OpenFunction openFunction)
             throws StoreOpenException {
         RocksTuning tuning = new RocksTuning(budget);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (ColumnFamily family : ColumnFamily.values()) {
-            families.add(new ColumnFamilyDescriptor(name(family), tuning.family(family)));
+            if (family != ColumnFamily.VALUES || hasValues)
+                families.add(new ColumnFamilyDescriptor(name(family), tuning.family(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         DBOptions options = tuning.database();
@@ -71,8 +76,7 @@ final class RocksOpener {
             tuning.close();
             throw new StoreOpenException(directory, failure.getMessage(), failure);
         }
-        RocksStore store =
-                new RocksStore(db, tuning, handles.toArray(new ColumnFamilyHandle[0]), listener);
+        RocksStore store = new RocksStore(db, tuning, handles, listener);
         boolean isKnown = false;
         try {
             requireKnownFormat(directory, store);
@@ -85,7 +89,7 @@ final class RocksOpener {
     }
 
     /** RocksDB requires that the first family is its default one. */
-    private static byte[] name(ColumnFamily family) {
+    static byte[] name(ColumnFamily family) {
         if (family == ColumnFamily.META) return RocksDB.DEFAULT_COLUMN_FAMILY;
         return family.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     }
@@ -110,7 +114,8 @@ final class RocksOpener {
         throw new StoreOpenException(directory, "it has a " + orphan + ", and CURRENT is missing");
     }
 
-    private static void requireKnownFamilies(Path directory) throws StoreOpenException {
+    /** Whether a database has the family VALUES. Throws if it has a family that is unknown. */
+    private static boolean hasValues(Path directory) throws StoreOpenException {
         List<byte[]> known = Arrays.stream(ColumnFamily.values()).map(RocksOpener::name).toList();
         List<byte[]> found;
         try (Options options = new Options()) {
@@ -123,6 +128,7 @@ final class RocksOpener {
             String shown = new String(name, StandardCharsets.UTF_8);
             throw new StoreOpenException(directory, "unknown family " + shown);
         }
+        return found.stream().anyMatch(name -> Arrays.equals(name, name(ColumnFamily.VALUES)));
     }
 
     private static void requireKnownFormat(Path directory, RocksStore store)

@@ -9,6 +9,7 @@ import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreView;
 
 import org.rocksdb.Checkpoint;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
@@ -21,12 +22,15 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 
 /**
@@ -47,10 +51,24 @@ public final class RocksStore implements Store {
      */
     private static final int GETS_PER_CACHE_FILL = 8;
 
+    /** The smallest value that goes to a blob file. For smaller ones, reads would lose too much. */
+    private static final int SEPARATE_BYTES_MIN = 2 << 10;
+
     private final RocksDB db;
     private final RocksTuning tuning;
-    private final ColumnFamilyHandle[] handles;
-    private final int[] familyIds;
+
+    /** The families, by {@link ColumnFamily#ordinal}. VALUES, the last one, may be added later. */
+    private final List<ColumnFamilyHandle> handles = new CopyOnWriteArrayList<>();
+
+    private final int[] familyIds = new int[ColumnFamily.values().length];
+
+    /**
+     * Keeps a family from being added during a flush. That flush would leave out the new family,
+     * and could make stubs durable without their values.
+     */
+    private final ReadWriteLock familyLock = new ReentrantReadWriteLock();
+
+    private final AtomicBoolean isAddingValues = new AtomicBoolean();
     private final StoreListener listener;
     private final ManualCompactor compactor;
     private final WriteOptions writeOptions =
@@ -68,13 +86,60 @@ public final class RocksStore implements Store {
 
     /** Takes an open database and the handles of its families, by {@link ColumnFamily#ordinal}. */
     RocksStore(
-            RocksDB db, RocksTuning tuning, ColumnFamilyHandle[] handles, StoreListener listener) {
+            RocksDB db,
+            RocksTuning tuning,
+            List<ColumnFamilyHandle> families,
+            StoreListener listener) {
         this.db = db;
         this.tuning = tuning;
-        this.handles = handles;
         this.listener = listener;
-        this.compactor = new ManualCompactor(db, this::handle);
-        this.familyIds = Arrays.stream(handles).mapToInt(ColumnFamilyHandle::getID).toArray();
+        this.compactor = new ManualCompactor(db);
+        families.forEach(this::add);
+    }
+
+    private void add(ColumnFamilyHandle next) {
+        familyIds[handles.size()] = next.getID();
+        compactor.add(ColumnFamily.values()[handles.size()], next);
+        handles.add(next);
+    }
+
+    boolean has(ColumnFamily family) {
+        return family.ordinal() < handles.size();
+    }
+
+    @Override
+    public boolean separates(int valueBytes) {
+        if (valueBytes < SEPARATE_BYTES_MIN) return false;
+        if (has(ColumnFamily.VALUES)) return true;
+        if (isAddingValues.compareAndSet(false, true))
+            Thread.ofPlatform().name("values").daemon().start(this::addValues);
+        return false;
+    }
+
+    /** Creates the family VALUES, and waits for the disk. If that fails, a later value retries. */
+    void addValues() {
+        familyLock.writeLock().lock();
+        try {
+            if (!has(ColumnFamily.VALUES) && !isStoppedForSpace()) attempt(this::createValues);
+        } finally {
+            familyLock.writeLock().unlock();
+            isAddingValues.set(false);
+        }
+    }
+
+    private void createValues() throws RocksDBException {
+        byte[] name = RocksOpener.name(ColumnFamily.VALUES);
+        var family = new ColumnFamilyDescriptor(name, tuning.family(ColumnFamily.VALUES));
+        add(db.createColumnFamily(family));
+    }
+
+    private void flushAll(FlushOptions options) throws RocksDBException {
+        familyLock.readLock().lock();
+        try {
+            db.flush(options, handles);
+        } finally {
+            familyLock.readLock().unlock();
+        }
     }
 
     @Override
@@ -89,6 +154,7 @@ public final class RocksStore implements Store {
     }
 
     Optional<Bytes> get(ColumnFamily family, Bytes key, ReadOptions options) {
+        if (!has(family)) return Optional.empty();
         guard.acquire();
         try {
             byte[] value =
@@ -170,7 +236,7 @@ public final class RocksStore implements Store {
     }
 
     ColumnFamilyHandle handle(ColumnFamily family) {
-        return handles[family.ordinal()];
+        return handles.get(family.ordinal());
     }
 
     @Override
@@ -179,7 +245,7 @@ public final class RocksStore implements Store {
         guard.acquire();
         try {
             long begun = System.nanoTime();
-            db.flush(flushOptions, List.of(handles));
+            flushAll(flushOptions);
             listener.flushed().accept(System.nanoTime() - begun);
             tuning.budget().flushed(this);
             return true;
@@ -199,7 +265,7 @@ public final class RocksStore implements Store {
         if (isStoppedForSpace()) return false;
         guard.acquire();
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            db.flush(flushOptions, List.of(handles));
+            flushAll(flushOptions);
             checkpoint.createCheckpoint(directory.toString());
             tuning.budget().flushed(this);
             checkFiles();
@@ -217,6 +283,7 @@ public final class RocksStore implements Store {
         guard.acquire();
         try {
             db.verifyChecksum();
+            if (has(ColumnFamily.VALUES)) readAllValues();
             return Optional.empty();
         } catch (RocksDBException failure) {
             return Optional.of(String.valueOf(failure.getMessage()));
@@ -225,13 +292,28 @@ public final class RocksStore implements Store {
         }
     }
 
+    /** Reads the blob files, whose checksums {@code verifyChecksum} does not check. */
+    private void readAllValues() throws RocksDBException {
+        try (var values = db.newIterator(handle(ColumnFamily.VALUES), noCacheOptions)) {
+            values.seekToFirst();
+            while (values.isValid()) values.next();
+            values.status();
+        }
+    }
+
+    /** The size of a family's SST and blob files. */
+    static long fileBytes(RocksDB db, ColumnFamilyHandle family) throws RocksDBException {
+        long tables = db.getLongProperty(family, "rocksdb.live-sst-files-size");
+        return tables + new BlobFiles(db, family).bytes();
+    }
+
     @Override
     public long bytes() {
         guard.acquire();
         try {
             long bytes = 0;
             for (ColumnFamilyHandle handle : handles) {
-                bytes += db.getLongProperty(handle, "rocksdb.live-sst-files-size");
+                bytes += fileBytes(db, handle);
                 // Skip empty memtables, which report a nonzero size.
                 if (db.getLongProperty(handle, "rocksdb.num-entries-active-mem-table") > 0
                         || db.getLongProperty(handle, "rocksdb.num-immutable-mem-table") > 0)
@@ -284,7 +366,7 @@ public final class RocksStore implements Store {
     boolean beginFlush() {
         if (isStoppedForSpace()) return false;
         try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-            return attempt(() -> db.flush(options, List.of(handles)));
+            return attempt(() -> flushAll(options));
         }
     }
 
@@ -321,7 +403,7 @@ public final class RocksStore implements Store {
                 () -> db.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(max).build()));
     }
 
-    private interface Attempt {
+    interface Attempt {
         void run() throws RocksDBException;
     }
 

@@ -55,12 +55,17 @@ public final class RocksStores implements StoreFactory {
     private static StoreStats stats(RocksDB db, RocksStore store) throws RocksDBException {
         List<StoreStats.Family> families = new ArrayList<>();
         for (ColumnFamily family : ColumnFamily.values()) {
+            String name = family.name().toLowerCase(Locale.ROOT);
+            if (!store.has(family)) {
+                families.add(new StoreStats.Family(name, 0, 0, 0, 0, 0));
+                continue;
+            }
             ColumnFamilyHandle handle = store.handle(family);
             families.add(
                     new StoreStats.Family(
-                            family.name().toLowerCase(Locale.ROOT),
+                            name,
                             db.getLongProperty(handle, "rocksdb.estimate-num-keys"),
-                            db.getLongProperty(handle, "rocksdb.live-sst-files-size"),
+                            RocksStore.fileBytes(db, handle),
                             Long.parseLong(db.getProperty(handle, "rocksdb.num-files-at-level0")),
                             db.getLongProperty(handle, "rocksdb.cur-size-all-mem-tables"),
                             db.getLongProperty(
@@ -99,10 +104,10 @@ public final class RocksStores implements StoreFactory {
         return ((RocksStore) store).checkpoint(root.resolve(directory));
     }
 
-    /** Only SST files are immutable. They hold all the rows. */
+    /** Only SST and blob files are immutable. They hold all the rows. */
     @Override
     public boolean isImmutable(String file) {
-        return file.endsWith(".sst");
+        return file.endsWith(".sst") || file.endsWith(".blob");
     }
 
     @Override

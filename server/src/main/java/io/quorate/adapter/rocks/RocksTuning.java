@@ -111,6 +111,8 @@ final class RocksTuning implements AutoCloseable {
                 .setForceConsistencyChecks(true)
                 .setTableFormatConfig(table(family));
         if (family == ColumnFamily.HISTORY) useUniversalCompaction(options);
+        if (family == ColumnFamily.VALUES)
+            options.setEnableBlobFiles(true).setBlobFileSize(BlobFiles.FILE_BYTES_MAX);
         return options;
     }
 

@@ -60,6 +60,9 @@ public final class ClusterVersion {
      */
     public static final int WITH_ETCD_USERS = 9;
 
+    /** The version since which a store may keep large values apart from their keys. */
+    public static final int WITH_SEPARATE_VALUES = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param filter selects keys by their revisions
  * @param limit the most keys to return, and so the most that sorting must keep in memory
- * @param retained which parts of each key-value pair are kept while sorting
+ * @param retained which parts of each key-value pair the reader wants
  * @param isWanted whether a caller still waits for the result; a long search stops once it is false
  */
 public record Selection(
@@ -98,7 +98,7 @@ public record Selection(
         }
     }
 
-    /** Whether a sort keeps the values of its keys in memory. */
+    /** Whether the reader wants the values. If not, the values that it gets may be empty. */
     public enum Retained {
         WHOLE,
         /** Keeps each key and its metadata, but not its value. */

@@ -33,9 +33,8 @@ import java.util.Optional;
  * advances to that revision.
  *
  * <p>No reader looks beyond the current revision, so nothing is visible before the last step. After
- * a crash or a snapshot install, the entry is replayed and writes the same history. If a backup
- * taken midway is restored, the entry is not replayed, so {@link RestoreEpoch} removes the copied
- * rows.
+ * a crash or a snapshot install, {@link UnfinishedDeletion} removes the copied rows, and the entry
+ * begins again.
  */
 final class BulkDeletion {
 

@@ -17,6 +17,7 @@ import io.quorate.core.command.Query;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.TxnPart;
 import io.quorate.core.command.Usage;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.batch.EntryChanges;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.RowLayout;
@@ -202,7 +203,7 @@ final class CommandExecutor {
         if (isLocked(keys)) return KEY_LOCKED;
         long count = deleteLeaseKeys(lease, keys);
         long revision = entryChanges.revision();
-        entryChanges.commitDropped();
+        entryChanges.commitDropped(batch);
         entryChanges.commit(batch);
         if (keys.isComplete()) leases.remove(lease);
         return new Outcome.Deleted(revision, count);
@@ -238,7 +239,7 @@ final class CommandExecutor {
                                 : Optional.empty();
             }
         }
-        entryChanges.commitDropped();
+        entryChanges.commitDropped(batch);
         entryChanges.commit(batch);
     }
 
@@ -312,7 +313,7 @@ final class CommandExecutor {
      * Removes as many rows of a deleted keyspace as one log entry may. No client can see these
      * rows, so removing them creates no revision.
      */
-    void removeRows(int keyspace, ApplyRules entryRules) {
+    void removeRows(int keyspace, ApplyRules entryRules, StoreBatch batch) {
         entryChanges.begin();
         budget.begin(entryRules);
         int[] count = {0};
@@ -326,7 +327,7 @@ final class CommandExecutor {
                     if (all[0]) entryChanges.drop(row, live);
                     return all[0];
                 });
-        entryChanges.commitDropped();
+        entryChanges.commitDropped(batch);
         if (all[0]) keyspaces.purge(keyspace);
     }
 
@@ -369,7 +370,7 @@ final class CommandExecutor {
         long lease = put.ttlNanos() == 0 ? put.lease() : newTtlLease(put.ttlNanos());
         entryChanges.put(row, live, put.value(), lease);
         Optional<VersionRow> previous = put.previous() == Previous.WANTED ? live : Optional.empty();
-        return new Outcome.Put(entryChanges.revision(), previous.map(it -> it.version().copied()));
+        return new Outcome.Put(entryChanges.revision(), previous.map(this::copyOf));
     }
 
     /**
@@ -394,7 +395,7 @@ final class CommandExecutor {
                 (row, live) -> {
                     if (!budget.countDeleted(row, live, delete.previous())) return false;
                     if (delete.previous() == Previous.WANTED) {
-                        previous.add(new KeyVersion(RowLayout.key(row), live.version().copied()));
+                        previous.add(new KeyVersion(RowLayout.key(row), copyOf(live)));
                     }
                     return ended.add(new Ended(row, live));
                 });
@@ -404,8 +405,12 @@ final class CommandExecutor {
 
     private record Ended(Bytes row, VersionRow live) {}
 
+    private Version copyOf(VersionRow live) {
+        return entryChanges.version(live).copied();
+    }
+
     private Outcome read(Query query) {
-        var collector = new QueryCollector(query, budget);
+        var collector = new QueryCollector(query, budget, this::copyOf);
         visit(query.keys(), collector);
         return collector.outcome(entryChanges.revision());
     }
@@ -430,11 +435,14 @@ final class CommandExecutor {
     private boolean holds(Compare compare) {
         boolean[] all = {true};
         boolean[] any = {false};
+        boolean needsValue = compare.test() instanceof Compare.Test.Value;
         visit(
                 compare.keys(),
                 (_, live) -> {
                     any[0] = true;
-                    all[0] = compare.holds(Optional.of(live.version()));
+                    Version found =
+                            needsValue ? entryChanges.version(live) : live.versionInMemory();
+                    all[0] = compare.holds(Optional.of(found));
                     return all[0];
                 });
         return any[0] ? all[0] : compare.holds(Optional.empty());

@@ -171,7 +171,8 @@ public final class KeyValueMachine {
                         comparison,
                         version,
                         digest);
-        var entryChanges = new EntryChanges(pending, this.new ChangeDispatcher(), empty);
+        var entryChanges =
+                new EntryChanges(pending, this::layOut, this.new ChangeDispatcher(), empty);
         this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces, txns);
         this.twoPhaseCommit = new TwoPhaseCommit(txns, executor, authorizer, accounts, clients);
         this.counts = new RangeCounts();
@@ -538,7 +539,7 @@ public final class KeyValueMachine {
         time.advanceTo(nanos);
         clients.expire(time.now(), rules);
         executor.expireLeases(time.now(), rules, batch);
-        keyspaces.nextDeleted().ifPresent(keyspace -> executor.removeRows(keyspace, rules));
+        keyspaces.nextDeleted().ifPresent(keyspace -> executor.removeRows(keyspace, rules, batch));
         return NOTHING;
     }
 
@@ -602,12 +603,21 @@ public final class KeyValueMachine {
     public Optional<Version> get(int keyspace, Bytes key) {
         Bytes row = RowLayout.latest(keyspace, key);
         Optional<Bytes> cached = cache.get(row);
-        if (cached.isPresent()) {
-            return Optional.of(VersionRow.decode(Bytes.wrap(cached.get().toArray())));
-        }
-        Optional<Bytes> stored = store.get(ColumnFamily.LATEST, row);
-        stored.ifPresent(found -> cache.put(row, found, Bytes.EMPTY));
-        return stored.map(VersionRow::decode);
+        if (cached.isPresent())
+            return Optional.of(VersionRow.whole(cached.get()).version(store).copied());
+        Optional<VersionRow> stored = store.get(ColumnFamily.LATEST, row).map(VersionRow::whole);
+        if (stored.isEmpty()) return Optional.empty();
+        Version found = stored.get().version(store);
+        cache.put(row, stored.get().head(), stored.get().isStub() ? found.value() : Bytes.EMPTY);
+        return Optional.of(found);
+    }
+
+    /** Turns a new row into a stub if its value is large. Each replica decides this for itself. */
+    private VersionRow layOut(Bytes row, VersionRow made) {
+        boolean isSeparate =
+                version.now() >= ClusterVersion.WITH_SEPARATE_VALUES
+                        && store.separates(made.tail().size());
+        return isSeparate ? made.asStub(digest.of(row, made)) : made;
     }
 
     /** How many bytes the state takes on the disk, roughly. */
@@ -634,7 +644,7 @@ public final class KeyValueMachine {
             digest.changed(change.row(), change.live(), change.left());
             leases.moved(change.row(), change.leaseBefore(), change.lease());
             keyspaces.changed(change);
-            events.add(change);
+            events.add(change, store);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.quorate.core.state.row.VersionRow;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Collects the result of a {@link Query}, key by key. A sorted query holds all matching keys in
@@ -21,18 +22,21 @@ final class QueryCollector implements EntryChanges.Visitor {
 
     private final Query query;
     private final EntryBudget budget;
+    private final Function<VersionRow, Version> copy;
     private final List<KeyVersion> found = new ArrayList<>();
     private long count;
     private boolean more;
 
-    QueryCollector(Query query, EntryBudget budget) {
+    /** {@code copy} copies a row's version, with its value. */
+    QueryCollector(Query query, EntryBudget budget, Function<VersionRow, Version> copy) {
+        this.copy = copy;
         this.query = query;
         this.budget = budget;
     }
 
     @Override
     public boolean visit(Bytes row, VersionRow live) {
-        Version version = live.version();
+        Version version = live.versionInMemory();
         if (!query.filter().holds(version)) return true;
         if (count == query.limit() && !query.isSorted()) {
             more = true;
@@ -41,7 +45,7 @@ final class QueryCollector implements EntryChanges.Visitor {
         count++;
         if (query.content() == Query.Content.COUNT) return true;
         boolean isValueHeld = query.content() == Query.Content.VALUES || isSortedByValue();
-        Version held = isValueHeld ? version.copied() : version.withoutValue();
+        Version held = isValueHeld ? copy.apply(live) : version.withoutValue();
         found.add(new KeyVersion(RowLayout.key(row), held));
         return budget.countHeld(row.size() + (isValueHeld ? live.size() : 0));
     }

@@ -5,11 +5,6 @@ import io.quorate.core.access.AccountCodec;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.IncrementalDigest;
-import io.quorate.core.state.mvcc.PurgePage;
-import io.quorate.core.state.mvcc.PurgeRange;
-import io.quorate.core.state.mvcc.PurgeRows;
-import io.quorate.core.state.mvcc.PurgeScan;
-import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientTable;
@@ -38,12 +33,6 @@ final class RestoreEpoch {
 
     private static final int ROWS_PER_BATCH = 10_000;
 
-    /**
-     * The most history rows in one write batch. The limit is lower than for other rows, because
-     * history rows contain clients' keys, which can be large.
-     */
-    private static final int HISTORY_ROWS_PER_BATCH = 500;
-
     private final Store store;
     private final IncrementalDigest digest;
     private final StoreBatch batch;
@@ -63,27 +52,7 @@ final class RestoreEpoch {
      *     client registrations may already be deleted
      */
     boolean begin() {
-        return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
-    }
-
-    /** Removes history rows left by a {@link BulkDeletion} that was unfinished at backup time. */
-    private boolean removeUnfinishedHistory() {
-        long revision = RowLayout.Applied.of(store).revision() + 1;
-        ChangeId first = ChangeId.first(revision);
-        ChangeId end = ChangeId.first(revision + 1);
-        try (StoreView view = store.view()) {
-            PurgePage page = PurgeScan.page(view, first, end.revision(), HISTORY_ROWS_PER_BATCH);
-            if (page.rows() == 0) return true;
-            while (page.rows() > 0) {
-                if (!remove(page)) return false;
-                page = PurgeScan.page(view, page.next(), end.revision(), HISTORY_ROWS_PER_BATCH);
-            }
-        }
-        return remove(new PurgeRange(first, end));
-    }
-
-    private boolean remove(PurgeRows rows) {
-        return write(() -> rows.remove(batch));
+        return removeClientsAndTxns() && UnfinishedDeletion.remove(store) && write(this::beginRows);
     }
 
     private boolean removeClientsAndTxns() {

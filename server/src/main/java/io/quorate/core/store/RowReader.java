@@ -149,6 +149,11 @@ public final class RowReader {
         return take(row.size() - at);
     }
 
+    /** How many bytes were read so far. */
+    public int position() {
+        return at;
+    }
+
     public boolean isAtEnd() {
         return at == row.size();
     }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The interface to the database below the state machine: four column families of rows in unsigned
- * byte order.
+ * The interface to the database below the state machine: column families of rows in unsigned byte
+ * order.
  *
  * <p>A batch is atomic. It is in memory at once, and on the disk after a flush. After a crash the
  * store holds the state after some batch, the same one for all families, and at least as new as the
@@ -17,12 +17,17 @@ import java.util.function.BiConsumer;
  * #close} at the same time. After {@link #close} every call throws an {@link
  * IllegalStateException}.
  */
-public interface Store extends AutoCloseable {
+public interface Store extends RowSource, AutoCloseable {
 
     /** Deletes are refused if {@link #freeBytes} is below this, as compaction needs the space. */
     long DELETES_FREE_BYTES_MIN = 32 << 20;
 
-    Optional<Bytes> get(ColumnFamily family, Bytes key);
+    /**
+     * Whether a value of this size is to be stored apart from its key, in {@link
+     * ColumnFamily#VALUES}. If the store lacks that family, this begins to create it in the
+     * background. The releases before cluster version 9 cannot open a store that has the family.
+     */
+    boolean separates(int valueBytes);
 
     /** The current value of a row of {@link ColumnFamily#META}. */
     default Optional<Bytes> meta(Bytes key) {

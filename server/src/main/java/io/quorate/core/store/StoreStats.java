@@ -34,10 +34,18 @@ public record StoreStats(
                 backgroundErrors + other.backgroundErrors);
     }
 
-    /** The size of the files that hold a consensus group's MVCC history. */
-    public long historyBytes() {
+    /**
+     * The size of the files that hold a consensus group's MVCC history. Old and current large
+     * values share their files. So these count as far as they exceed the group's {@code liveBytes}.
+     */
+    public long historyBytes(long liveBytes) {
+        long oldValues = Math.max(0, fileBytes("values") - liveBytes);
+        return fileBytes("changes") + fileBytes("history") + oldValues;
+    }
+
+    private long fileBytes(String name) {
         return families.stream()
-                .filter(family -> List.of("changes", "history").contains(family.name()))
+                .filter(family -> family.name().equals(name))
                 .mapToLong(Family::fileBytes)
                 .sum();
     }

@@ -2,6 +2,7 @@ package io.quorate.replica.storage;
 
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.UnfinishedDeletion;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.store.Store;
@@ -20,6 +21,12 @@ public enum StateKind {
         @Override
         LogId durableApplied(Store store) {
             return KeyValueMachine.durableApplied(store);
+        }
+
+        // A full disk may refuse the removal. Then the deletion's entry overwrites the rows.
+        @Override
+        void removeUnfinished(Store store) {
+            var _ = UnfinishedDeletion.remove(store);
         }
 
         @Override
@@ -76,6 +83,9 @@ public enum StateKind {
     record Summary(LogId applied, long revision, SnapshotContents contents) {}
 
     abstract LogId durableApplied(Store store);
+
+    /** Removes what a half-applied log entry has left in a store that is about to be used. */
+    void removeUnfinished(Store store) {}
 
     abstract Summary summary(Store store);
 

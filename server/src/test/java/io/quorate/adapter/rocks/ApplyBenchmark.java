@@ -17,6 +17,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -54,7 +55,7 @@ final class ApplyBenchmark {
             var benchmark = new ApplyBenchmark(store, cacheBytes);
             benchmark.round("create", KEYS, true);
             for (int i = 1; i < ROUNDS; i++) benchmark.round("overwrite", puts, false);
-            for (ColumnFamily family : ColumnFamily.values())
+            for (ColumnFamily family : EnumSet.range(ColumnFamily.LATEST, ColumnFamily.META))
                 store.readProperty(
                                 db ->
                                         db.getProperty(

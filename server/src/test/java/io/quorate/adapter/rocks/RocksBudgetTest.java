@@ -20,9 +20,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 class RocksBudgetTest {
+
+    /** The families that every store has. */
+    private static final Set<ColumnFamily> FIRST_FAMILIES =
+            EnumSet.range(ColumnFamily.LATEST, ColumnFamily.META);
+
     private static final long MEMTABLE_BYTES = 8 << 20;
     private static final int FILES = 100;
 
@@ -55,7 +62,7 @@ class RocksBudgetTest {
     void aQuietStoreTakesLittleOfTheOneCache() throws Exception {
         RocksStore first = open();
         RocksStore quiet = open();
-        for (ColumnFamily family : ColumnFamily.values()) {
+        for (ColumnFamily family : FIRST_FAMILIES) {
             for (int key = 0; key < 30; key++) put(quiet, family, key, 100);
         }
         assertTrue(RocksStores.statsOf(first).orElseThrow().cacheBytes() < 300_000);
@@ -66,7 +73,7 @@ class RocksBudgetTest {
     @Test
     void theFullestStoreIsFlushedAndNotTheOneThatWrites() throws Exception {
         RocksStore resting = open();
-        for (ColumnFamily family : ColumnFamily.values()) put(resting, family, 0, 1_400_000);
+        for (ColumnFamily family : FIRST_FAMILIES) put(resting, family, 0, 1_400_000);
         assertTrue(resting.activeMemtableBytes() > 5_000_000);
         RocksStore busy = open();
         for (int key = 0; key < 10; key++) put(busy, ColumnFamily.LATEST, key, 100_000);

@@ -43,7 +43,9 @@ class RocksKeyValueHistoryTest {
 
     private Store open() {
         try {
-            return TestStores.open(parent.resolve("store-" + opened));
+            RocksStore store = TestStores.open(parent.resolve("store-" + opened));
+            store.addValues();
+            return store;
         } catch (StoreOpenException failure) {
             throw new UncheckedIOException(failure);
         }

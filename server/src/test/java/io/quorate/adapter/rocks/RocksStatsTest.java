@@ -38,7 +38,7 @@ class RocksStatsTest {
         assertTrue(store.flush());
         StoreStats stats = stores.stats().orElseThrow();
         assertEquals(
-                List.of("latest", "history", "changes", "meta"),
+                List.of("latest", "history", "changes", "meta", "values"),
                 stats.families().stream().map(StoreStats.Family::name).toList());
         StoreStats.Family latest = stats.families().getFirst();
         assertEquals(1, latest.keys());

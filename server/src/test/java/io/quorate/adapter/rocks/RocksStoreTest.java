@@ -26,7 +26,9 @@ class RocksStoreTest extends StoreContract {
     @Override
     protected Store open() {
         try {
-            return TestStores.open(directory);
+            RocksStore opened = TestStores.open(directory);
+            opened.addValues();
+            return opened;
         } catch (StoreOpenException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Fence;
@@ -212,6 +213,14 @@ final class KeyValueHistory {
     }
 
     private Command anyCommand() {
+        // From this version on, a store may keep values apart from their keys.
+        if (random.nextInt(8) == 0)
+            return new Command.RaiseVersion(ClusterVersion.WITH_SEPARATE_VALUES);
+        if (random.nextInt(8) == 0) {
+            byte[] large = new byte[2_000 + random.nextInt(2_000)];
+            random.nextBytes(large);
+            return new Command.Put(commands.anyKeyspace(), commands.knownKey(), Bytes.wrap(large));
+        }
         if (random.nextInt(15) == 0)
             return new Command.Compact(random.nextLong(model.revision() + 3));
         Command.Change change = commands.any(random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 0);
@@ -335,6 +344,9 @@ final class KeyValueHistory {
     /** Checks that all compacted history is gone, and that no index row points to it. */
     private void compareRows() {
         long floor = machine.compactedRevision();
+        try (StoreView view = store.view()) {
+            var _ = StoredValues.requireNoOrphans(view, floor);
+        }
         scan(
                 ColumnFamily.CHANGES,
                 row -> assertTrue(RowLayout.changeId(row.key()).revision() >= floor, "left over"));

@@ -58,6 +58,7 @@ public final class KeyValueModel {
         if (entry.kind() == Entry.Kind.NO_OP) return new Outcome.Nothing();
         Command command = CommandCodec.decode(entry.payload());
         if (command instanceof Command.Compact(long to)) return compact(to);
+        if (command instanceof Command.RaiseVersion) return new Outcome.Nothing();
         var scratch = new Scratch();
         Outcome outcome =
                 switch ((Command.Write) command) {

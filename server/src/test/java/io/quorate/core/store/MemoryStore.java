@@ -32,6 +32,9 @@ public final class MemoryStore implements Store {
 
     private boolean closed;
 
+    /** Few values are smaller, so that tests meet stubs wherever the cluster's version allows. */
+    private int separateBytesMin = 2;
+
     private static Map<ColumnFamily, NavigableMap<Bytes, Bytes>> empty() {
         Map<ColumnFamily, NavigableMap<Bytes, Bytes>> families = new EnumMap<>(ColumnFamily.class);
         for (ColumnFamily family : ColumnFamily.values()) families.put(family, new TreeMap<>());
@@ -67,6 +70,17 @@ public final class MemoryStore implements Store {
         durable = kept;
         rows.get(family).put(key, value);
         durable.get(family).put(key, value);
+    }
+
+    /** Sets the size from which values are stored apart from their keys. */
+    public MemoryStore separatingFrom(int bytes) {
+        separateBytesMin = bytes;
+        return this;
+    }
+
+    @Override
+    public boolean separates(int valueBytes) {
+        return valueBytes >= separateBytesMin;
     }
 
     /** Refuses writes from here on, or takes them again. */

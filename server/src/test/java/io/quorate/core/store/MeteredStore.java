@@ -56,6 +56,11 @@ public final class MeteredStore implements Store {
     }
 
     @Override
+    public boolean separates(int valueBytes) {
+        return store.separates(valueBytes);
+    }
+
+    @Override
     public StoreBatch batch() {
         return new Batch(store.batch(), writes);
     }

@@ -36,6 +36,12 @@ public final class MemoryStates implements StateDisk, StoreFactory {
 
     private static final Bytes AFTER_ALL = Bytes.wrap(filled(64));
 
+    /**
+     * Each time that a store is opened, it draws one of these sizes from which values are large.
+     */
+    private static final int[] SEPARATE_BYTES = {1, 9, 16, 200, Integer.MAX_VALUE};
+
+    private final SplittableRandom layouts;
     private final SplittableRandom random;
     private final MemoryDisk root;
     private final Map<String, MemoryDisk> directories = new TreeMap<>();
@@ -47,6 +53,7 @@ public final class MemoryStates implements StateDisk, StoreFactory {
     private boolean isFull;
 
     public MemoryStates(long seed) {
+        layouts = new SplittableRandom(~seed);
         random = new SplittableRandom(seed);
         root = new MemoryDisk(random.nextLong());
     }
@@ -187,7 +194,7 @@ public final class MemoryStates implements StateDisk, StoreFactory {
         MemoryStore there = stores.get(directory);
         MemoryStore open = there == null ? read(directory(directory)) : there.reopened();
         stores.put(directory, open);
-        return open;
+        return open.separatingFrom(SEPARATE_BYTES[layouts.nextInt(SEPARATE_BYTES.length)]);
     }
 
     @Override

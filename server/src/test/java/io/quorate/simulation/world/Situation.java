@@ -200,6 +200,7 @@ public enum Situation {
     PAST_READ_OUTLIVED_IT,
     PAST_READ_LOST(false),
     PAST_REMOVED,
+    VALUES_SEPARATED,
     WATCH_BEGAN,
     WATCH_RESUMED,
     WATCH_COMPACTED,

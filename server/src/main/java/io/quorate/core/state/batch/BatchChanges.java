@@ -1,6 +1,7 @@
 package io.quorate.core.state.batch;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.BatchCost;
 import io.quorate.core.state.row.EmptyRanges;
@@ -77,6 +78,11 @@ public final class BatchChanges implements StateTable {
                 .map(VersionRow::whole);
     }
 
+    /** A row's version, with its value. */
+    Version version(VersionRow row) {
+        return row.version(store);
+    }
+
     /** The changed rows of LATEST (the table of current versions). */
     ChangedRows rows() {
         return rows;
@@ -103,7 +109,7 @@ public final class BatchChanges implements StateTable {
     public void write(StoreBatch batch) {
         for (var row : rows.all().entrySet()) {
             if (row.getValue().isPresent()) {
-                VersionRow live = row.getValue().get();
+                VersionRow live = row.getValue().get().stored();
                 batch.put(ColumnFamily.LATEST, row.getKey(), live.head(), live.tail(), Bytes.EMPTY);
             } else {
                 batch.delete(ColumnFamily.LATEST, row.getKey());

@@ -1,6 +1,7 @@
 package io.quorate.core.state.batch;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.VersionChain;
 import io.quorate.core.state.row.BatchCost;
@@ -31,6 +32,12 @@ public final class EntryChanges {
     public interface Visitor {
         /** Receives a key in its stored form, and its version. Returns whether to continue. */
         boolean visit(Bytes row, VersionRow live);
+    }
+
+    /** Decides how a new version is stored. */
+    public interface Layout {
+        /** Returns the row that was made for this row key, or a stub of that row. */
+        VersionRow of(Bytes row, VersionRow made);
     }
 
     /** Is notified of each change that is added to the batch. */
@@ -72,6 +79,7 @@ public final class EntryChanges {
     }
 
     private final BatchChanges batchChanges;
+    private final Layout layout;
     private final Listener listener;
     private final LiveRows liveRows;
     private final BatchCost cost;
@@ -80,7 +88,9 @@ public final class EntryChanges {
     private final ChangedRows rows = new ChangedRows();
 
     /** Collects changes on top of those of the batch's earlier entries. */
-    public EntryChanges(BatchChanges batchChanges, Listener listener, EmptyRanges empty) {
+    public EntryChanges(
+            BatchChanges batchChanges, Layout layout, Listener listener, EmptyRanges empty) {
+        this.layout = layout;
         this.batchChanges = batchChanges;
         this.listener = listener;
         this.cost = batchChanges.cost();
@@ -107,6 +117,11 @@ public final class EntryChanges {
         return live;
     }
 
+    /** A live row's version, with its value. */
+    public Version version(VersionRow live) {
+        return batchChanges.version(live);
+    }
+
     /** Visits the live keys of a range, as they are after the changes so far. */
     public void scan(KeySpan span, Visitor visitor) {
         try (StoreView view = batchChanges.storeView()) {
@@ -122,7 +137,7 @@ public final class EntryChanges {
                 head.isPresent()
                         ? VersionRow.after(head.get(), id, value, lease)
                         : VersionRow.created(id, value, lease);
-        add(new Change(row, id, live, Optional.of(made), head, lease));
+        add(new Change(row, id, live, Optional.of(layout.of(row, made)), head, lease));
     }
 
     /** Deletes the key stored at the row key {@code row}. {@code live} is its current version. */
@@ -161,10 +176,11 @@ public final class EntryChanges {
     }
 
     /** Adds to the batch the removal of each row that was passed to {@link #drop}. */
-    public void commitDropped() {
+    public void commitDropped(StoreBatch batch) {
         dropped.forEach(
                 (row, live) -> {
                     batchChanges.set(row, Optional.empty());
+                    if (live.isStub()) batch.delete(ColumnFamily.VALUES, live.valueKey());
                     listener.dropped(row, live);
                 });
     }
@@ -180,9 +196,14 @@ public final class EntryChanges {
             } else {
                 batch.put(ColumnFamily.CHANGES, RowLayout.change(change.id()), change.row());
             }
+            change.left().filter(VersionRow::isStub).ifPresent(stub -> writeValue(batch, stub));
             batchChanges.set(change.row(), change.left());
             listener.changed(change);
         }
+    }
+
+    private static void writeValue(StoreBatch batch, VersionRow stub) {
+        batch.put(ColumnFamily.VALUES, stub.valueKey(), stub.tail());
     }
 
     /**
@@ -195,7 +216,8 @@ public final class EntryChanges {
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {
         Bytes row = change.row();
         ChangeId id = change.id();
-        batch.put(ColumnFamily.CHANGES, RowLayout.change(id), row, ended.head(), ended.tail());
+        VersionRow stored = ended.stored();
+        batch.put(ColumnFamily.CHANGES, RowLayout.change(id), row, stored.head(), stored.tail());
         if (!VersionChain.isIndexed(change.head().orElseThrow()) || !indexed.add(row)) return;
         Bytes indexValue = RowLayout.ordinal(id.ordinal());
         batch.put(ColumnFamily.HISTORY, RowLayout.historyKeyOf(row, id.revision()), indexValue);

@@ -2,6 +2,7 @@ package io.quorate.core.state.batch;
 
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.store.RowSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +31,11 @@ public final class WatchEventBuffer {
         unbuffered = Optional.empty();
     }
 
-    public void add(EntryChanges.Change change) {
+    /** Buffers a change. The large value that it supersedes may be read from {@code store}. */
+    public void add(EntryChanges.Change change, RowSource store) {
         if (!isEnabled) return;
-        events.add(KeyEvent.copyOf(change.id(), change.row(), change.ended(), change.left()));
+        events.add(
+                KeyEvent.copyOf(change.id(), change.row(), change.ended(), change.left(), store));
     }
 
     /** Records that the batch's changes, all within this key range, are too many to buffer. */

@@ -2,6 +2,7 @@ package io.quorate.core.state.digest;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
+import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
@@ -49,7 +50,24 @@ public final class DigestScan implements AutoCloseable {
         Bytes value = rows.value();
         bytes += key.size() + value.size();
         if (family == ColumnFamily.META && !DigestCoverage.covers(key)) return;
-        digest = digest.plus(hash.of(family, key, value, Bytes.EMPTY));
+        boolean isStub = family == ColumnFamily.LATEST && VersionRow.isStub(value);
+        digest =
+                digest.plus(
+                        isStub
+                                ? hashOfStub(key, VersionRow.whole(value))
+                                : hash.of(family, key, value, Bytes.EMPTY));
+    }
+
+    /**
+     * Hashes the row that a stub stands for. If the stub and its value disagree, hashes the stub
+     * itself, so that the digest is wrong whichever of the two is corrupt.
+     */
+    private Digest hashOfStub(Bytes key, VersionRow stub) {
+        Bytes value = view.get(ColumnFamily.VALUES, stub.valueKey()).orElse(Bytes.EMPTY);
+        bytes += value.size();
+        Digest whole = hash.of(family, key, stub.asPlain(value).head(), value);
+        boolean isIntact = whole.equals(stub.hash()) && value.size() == stub.valueBytes();
+        return isIntact ? whole : hash.of(family, key, stub.head(), Bytes.EMPTY);
     }
 
     /** The digest of the rows that were read so far. */

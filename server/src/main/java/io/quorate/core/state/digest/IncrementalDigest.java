@@ -77,6 +77,7 @@ public final class IncrementalDigest implements StateTable {
 
     /** What the live version of a key adds to the digest. */
     public Digest of(Bytes row, VersionRow version) {
+        if (version.isStub()) return version.hash();
         return hash.of(ColumnFamily.LATEST, row, version.head(), version.tail());
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.core.state.mvcc;
 
+import static io.quorate.core.state.mvcc.WatchSelector.Previous.SHOWN;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.row.ChangeId;
@@ -114,12 +116,16 @@ final class ChangeFeed {
                         change.compareTo(share.reader.from()) < 0
                                 || !share.reader.filter().matches(row, isDelete));
         if (wanting.isEmpty()) return;
+        boolean wantsPrevious =
+                wanting.stream().anyMatch(share -> share.reader.filter().previous() == SHOWN);
         Optional<Version> previous =
-                superseded.isEmpty()
+                superseded.isEmpty() || !wantsPrevious
                         ? Optional.empty()
-                        : Optional.of(VersionRow.decode(superseded));
+                        : Optional.of(VersionRow.whole(superseded).version(view));
         Optional<Version> version =
-                isDelete ? Optional.empty() : Optional.of(VersionChain.madeBy(view, row, change));
+                isDelete
+                        ? Optional.empty()
+                        : Optional.of(VersionChain.madeBy(view, row, change).version(view));
         var event = new KeyEvent(change, row, version, previous);
         for (Share share : wanting) add(share, share.reader.filter().project(event));
     }

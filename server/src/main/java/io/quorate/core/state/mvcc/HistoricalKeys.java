@@ -1,10 +1,9 @@
 package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.command.KeyVersion;
-import io.quorate.core.command.Version;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
@@ -32,14 +31,15 @@ final class HistoricalKeys implements RangeCursor.Keys {
     }
 
     @Override
-    public Optional<KeyVersion> next() {
+    public Optional<RangeCursor.Key> next() {
         while (latest.isValid() || history.isValid()) {
             Bytes key = nextKey();
             Optional<Bytes> row = advanceLatest(key);
             Optional<ChangeId> indexed = advanceHistory(key);
-            Optional<Version> version = VersionChain.versionAt(view, row, () -> indexed, revision);
+            Optional<VersionRow> version =
+                    VersionChain.versionAt(view, row, () -> indexed, revision);
             if (version.isPresent()) {
-                return Optional.of(new KeyVersion(RowLayout.key(key), version.get()));
+                return Optional.of(new RangeCursor.Key(RowLayout.key(key), version.get()));
             }
         }
         return Optional.empty();

@@ -5,6 +5,7 @@ import io.quorate.core.command.Version;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.RowSource;
 
 import java.util.Optional;
 
@@ -27,12 +28,16 @@ public record KeyEvent(
      * arrays with the cache and with log messages. {@code after} is empty for a delete.
      */
     public static KeyEvent copyOf(
-            ChangeId change, Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {
+            ChangeId change,
+            Bytes row,
+            Optional<VersionRow> before,
+            Optional<VersionRow> after,
+            RowSource store) {
         return new KeyEvent(
                 change,
                 Bytes.wrap(row.toArray()),
-                after.map(made -> made.version().copied()),
-                before.map(ended -> ended.version().copied()));
+                after.map(made -> made.version(store).copied()),
+                before.map(ended -> ended.version(store).copied()));
     }
 
     public Bytes key() {

@@ -44,7 +44,7 @@ public record KeyValueView(
     /** The live version of a key. */
     public Optional<Version> get(int keyspace, Bytes key) {
         return store.get(ColumnFamily.LATEST, RowLayout.latest(keyspace, key))
-                .map(VersionRow::decode);
+                .map(row -> VersionRow.whole(row).version(store));
     }
 
     /** A key's version as of revision {@code at}, which must not exceed {@link #revision()}. */
@@ -53,7 +53,8 @@ public record KeyValueView(
         Bytes row = RowLayout.latest(keyspace, key);
         Optional<Bytes> latest = store.get(ColumnFamily.LATEST, row);
         return VersionChain.versionAt(
-                store, latest, () -> VersionChain.nextIndexedChange(store, row, at), at);
+                        store, latest, () -> VersionChain.nextIndexedChange(store, row, at), at)
+                .map(found -> found.version(store));
     }
 
     /**
@@ -73,7 +74,7 @@ public record KeyValueView(
                 at == revision
                         ? new LatestKeys(store.cursor(ColumnFamily.LATEST, span.from(), span.to()))
                         : new HistoricalKeys(store, span, at);
-        return new RangeCursor(keys, selection);
+        return new RangeCursor(store, keys, selection);
     }
 
     /**

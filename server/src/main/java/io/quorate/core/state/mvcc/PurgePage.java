@@ -8,21 +8,31 @@ import io.quorate.core.store.StoreBatch;
 import java.util.List;
 
 /**
- * One batch of rows to purge from HISTORY, the index of old versions. These rows point to compacted
- * changes, so they must be removed before the changes themselves.
+ * One batch of rows to purge from HISTORY, the index of old versions, and from VALUES, which holds
+ * large values. These rows are found through compacted changes, so they must be removed before the
+ * changes themselves.
  *
  * @param next the first change after those that this batch covers
  * @param indexRows the HISTORY rows to remove
+ * @param values the keys of the large values to remove
  * @param rows the number of changes that this batch covers
  */
-public record PurgePage(ChangeId next, List<Bytes> indexRows, int rows) implements PurgeRows {
+public record PurgePage(ChangeId next, List<Bytes> indexRows, List<Bytes> values, int rows)
+        implements PurgeRows {
 
     public PurgePage {
         indexRows = List.copyOf(indexRows);
+        values = List.copyOf(values);
+    }
+
+    /** This page without its large values, for changes that never took effect. */
+    public PurgePage keepingValues() {
+        return new PurgePage(next, indexRows, List.of(), rows);
     }
 
     @Override
     public void remove(StoreBatch batch) {
         for (Bytes indexRow : indexRows) batch.delete(ColumnFamily.HISTORY, indexRow);
+        for (Bytes value : values) batch.delete(ColumnFamily.VALUES, value);
     }
 }

@@ -18,9 +18,10 @@ import java.util.Optional;
  * own pace.
  *
  * <p>The scan walks CHANGES, the table of changes by revision. For each change it finds the rows
- * that point to it in HISTORY, the index by key. The HISTORY rows are removed first, page by page.
- * Then many pages of CHANGES are removed as one range. So the first row left in CHANGES shows how
- * far the purge has come, even after a crash or in a snapshot. Removing a page twice does no harm.
+ * that point to it in HISTORY, the index by key, and the large value that the change superseded.
+ * Those are removed first, page by page. Then many pages of CHANGES are removed as one range. So
+ * the first row left in CHANGES shows how far the purge has come, even after a crash or in a
+ * snapshot. Removing a page twice does no harm.
  *
  * <p>The changes at the floor itself stay, because a watch may begin at that revision. Reads at or
  * above the floor follow chains of versions ({@link VersionChain}) that never lead below it.
@@ -36,18 +37,22 @@ public final class PurgeScan {
      */
     public static PurgePage page(StoreView view, ChangeId from, long floor, int rowsMax) {
         List<Bytes> indexRows = new ArrayList<>();
+        List<Bytes> values = new ArrayList<>();
         int rows = 0;
         ChangeId end = ChangeId.first(floor);
         try (StoreCursor changes =
                 view.cursor(ColumnFamily.CHANGES, RowLayout.change(from), RowLayout.change(end))) {
             for (; changes.isValid(); changes.next()) {
                 ChangeId change = RowLayout.changeId(changes.key());
-                if (rows == rowsMax) return new PurgePage(change, indexRows, rows);
+                if (rows == rowsMax) return new PurgePage(change, indexRows, values, rows);
                 rows++;
                 indexRow(change, changes.value()).ifPresent(indexRows::add);
+                Bytes superseded = RowLayout.supersededVersion(changes.value());
+                if (VersionRow.isStub(superseded))
+                    values.add(VersionRow.whole(superseded).valueKey());
             }
         }
-        return new PurgePage(end, indexRows, rows);
+        return new PurgePage(end, indexRows, values, rows);
     }
 
     /** The row in HISTORY (the index of old versions) that points to a change, if there is one. */

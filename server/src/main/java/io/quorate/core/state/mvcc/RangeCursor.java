@@ -1,8 +1,12 @@
 package io.quorate.core.state.mvcc;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Selection;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.RowSource;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,11 +21,14 @@ import java.util.Queue;
  */
 public final class RangeCursor implements AutoCloseable {
 
+    /** A client's key, and the row of its version. */
+    record Key(Bytes key, VersionRow row) {}
+
     /** The keys of a range, ascending. */
     interface Keys extends AutoCloseable {
 
         /** Returns the next key and moves past it; empty at the end. */
-        Optional<KeyVersion> next();
+        Optional<Key> next();
 
         @Override
         void close();
@@ -33,6 +40,7 @@ public final class RangeCursor implements AutoCloseable {
     /** The memory that a sort needs for a key, beside its bytes and those of its value. */
     private static final int KEY_OVERHEAD_BYTES = 160;
 
+    private final RowSource store;
     private final Keys keys;
     private final Selection selection;
 
@@ -42,7 +50,8 @@ public final class RangeCursor implements AutoCloseable {
     private boolean isTooLargeToSort;
     private Optional<KeyVersion> lookahead;
 
-    RangeCursor(Keys keys, Selection selection) {
+    RangeCursor(RowSource store, Keys keys, Selection selection) {
+        this.store = store;
         this.keys = keys;
         this.selection = selection;
         this.sorted =
@@ -88,8 +97,14 @@ public final class RangeCursor implements AutoCloseable {
 
     private Optional<KeyVersion> nextMatching() {
         for (long seen = 1; ; seen++) {
-            Optional<KeyVersion> next = keys.next();
-            if (next.isEmpty() || selection.filter().holds(next.get().version())) return next;
+            Optional<Key> next = keys.next();
+            if (next.isEmpty()) return Optional.empty();
+            VersionRow row = next.get().row();
+            Version version = row.versionInMemory();
+            if (selection.filter().holds(version)) {
+                if (row.isStub() && needsValues()) version = row.version(store);
+                return Optional.of(new KeyVersion(next.get().key(), version));
+            }
             if (isCanceled(seen)) return Optional.empty();
         }
     }
@@ -103,7 +118,7 @@ public final class RangeCursor implements AutoCloseable {
         long seen = 0;
         for (var next = nextMatching(); next.isPresent(); next = nextMatching()) {
             if (isCanceled(++seen)) break;
-            KeyVersion retained = retained(next.get());
+            KeyVersion retained = needsValues() ? next.get() : next.get().withoutValue();
             best.add(retained);
             bytes += KEY_OVERHEAD_BYTES + retained.bytes();
             if (best.size() > keysMax) bytes -= KEY_OVERHEAD_BYTES + best.poll().bytes();
@@ -113,11 +128,9 @@ public final class RangeCursor implements AutoCloseable {
         return best.stream().sorted(comparator).toList();
     }
 
-    private KeyVersion retained(KeyVersion found) {
-        boolean isWhole =
-                selection.retained() == Selection.Retained.WHOLE
-                        || selection.order().by() == Selection.SortBy.VALUE;
-        return isWhole ? found : found.withoutValue();
+    private boolean needsValues() {
+        return selection.retained() == Selection.Retained.WHOLE
+                || selection.order().by() == Selection.SortBy.VALUE;
     }
 
     private boolean isCanceled(long seen) {

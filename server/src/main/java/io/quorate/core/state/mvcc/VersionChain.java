@@ -2,7 +2,6 @@ package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.command.Version;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
@@ -44,14 +43,14 @@ public final class VersionChain {
      *     The history index lists only some of the key's changes; this is the first one listed
      *     after {@code revision}
      */
-    static Optional<Version> versionAt(
+    static Optional<VersionRow> versionAt(
             StoreView view,
             Optional<Bytes> latest,
             Supplier<Optional<ChangeId>> indexed,
             long revision) {
         Optional<ChangeId> last = latest.map(live -> VersionRow.headOf(live).change());
         if (last.isPresent() && last.get().revision() <= revision)
-            return latest.map(VersionRow::decode);
+            return latest.map(VersionRow::whole);
         Optional<ChangeId> start = indexed.get().or(() -> last);
         if (start.isEmpty()) return Optional.empty();
         ChangeId at = start.get();
@@ -59,7 +58,7 @@ public final class VersionChain {
             Bytes superseded = superseded(view, at);
             if (superseded.isEmpty()) return Optional.empty();
             ChangeId madeBy = VersionRow.headOf(superseded).change();
-            if (madeBy.revision() <= revision) return Optional.of(VersionRow.decode(superseded));
+            if (madeBy.revision() <= revision) return Optional.of(VersionRow.whole(superseded));
             at = madeBy;
         }
         throw brokenChain(start.get());
@@ -69,11 +68,11 @@ public final class VersionChain {
      * Finds the version of a key that {@code change} created. The change must be a put. {@code row}
      * identifies the key in LATEST, the table of current versions.
      */
-    static Version madeBy(StoreView view, Bytes row, ChangeId change) {
+    static VersionRow madeBy(StoreView view, Bytes row, ChangeId change) {
         Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);
         Optional<ChangeId> last = latest.map(live -> VersionRow.headOf(live).change());
         if (latest.isPresent() && last.get().equals(change)) {
-            return VersionRow.decode(latest.get());
+            return VersionRow.whole(latest.get());
         }
         Optional<ChangeId> later = nextIndexedChange(view, row, change.revision()).or(() -> last);
         return searchChain(view, later, change)
@@ -86,14 +85,14 @@ public final class VersionChain {
     }
 
     /** Finds the version that a change made, by walking the chain back from a later change. */
-    private static Optional<Version> searchChain(
+    private static Optional<VersionRow> searchChain(
             StoreView view, Optional<ChangeId> later, ChangeId change) {
         Optional<ChangeId> at = later;
         for (int steps = 0; steps <= STRIDE && at.isPresent(); steps++) {
             Bytes superseded = superseded(view, at.get());
             if (superseded.isEmpty()) return Optional.empty();
             ChangeId madeBy = VersionRow.headOf(superseded).change();
-            if (madeBy.equals(change)) return Optional.of(VersionRow.decode(superseded));
+            if (madeBy.equals(change)) return Optional.of(VersionRow.whole(superseded));
             at = Optional.of(madeBy).filter(earlier -> earlier.compareTo(change) > 0);
         }
         return Optional.empty();
@@ -103,7 +102,7 @@ public final class VersionChain {
      * Finds the version that a change wrote, if the same log entry then overwrote or deleted it. No
      * index covers that case, so this scans the entry's later changes.
      */
-    private static Optional<Version> supersededInSameEntry(
+    private static Optional<VersionRow> supersededInSameEntry(
             StoreView view, Bytes row, ChangeId change) {
         Bytes from = RowLayout.change(new ChangeId(change.revision(), change.ordinal() + 1));
         Bytes to = RowLayout.change(ChangeId.first(change.revision() + 1));
@@ -111,7 +110,7 @@ public final class VersionChain {
             for (; changes.isValid(); changes.next()) {
                 Bytes value = changes.value();
                 if (!RowLayout.changedKey(value).equals(row)) continue;
-                return Optional.of(VersionRow.decode(RowLayout.supersededVersion(value)));
+                return Optional.of(VersionRow.whole(RowLayout.supersededVersion(value)));
             }
         }
         return Optional.empty();

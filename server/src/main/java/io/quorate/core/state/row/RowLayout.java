@@ -26,6 +26,8 @@ import java.util.TreeMap;
  *   <li>{@link ColumnFamily#HISTORY} maps {@code keyspace, key, superseding revision} to the {@code
  *       ordinal} of the change that holds the version. Only some versions have a row ({@code
  *       VersionChain}).
+ *   <li>{@link ColumnFamily#VALUES} maps {@code revision, ordinal} to the large value that this
+ *       change wrote. The version's row is then a stub.
  * </ul>
  *
  * <p>So each superseded version is stored once, in rows that are only appended. Rows that arrive in

@@ -139,6 +139,11 @@ public final class KeyspaceTable implements StateTable {
         return lastDeleted;
     }
 
+    /** The size of the live keys and values of all keyspaces. */
+    public long bytes() {
+        return keyspaces.values().stream().mapToLong(its -> its.usage().bytes()).sum();
+    }
+
     public boolean isLive(int id) {
         return live(id).isPresent();
     }

@@ -247,7 +247,7 @@ class ChangeFeedTest {
         }
         live.put(row, after);
         batch.put(ColumnFamily.LATEST, row, after.head(), after.tail(), Bytes.EMPTY);
-        made.add(KeyEvent.copyOf(change, row, before, Optional.of(after)));
+        made.add(KeyEvent.copyOf(change, row, before, Optional.of(after), new MemoryStore()));
     }
 
     private void delete(
@@ -259,7 +259,9 @@ class ChangeFeedTest {
         VersionRow ended = live.remove(row).deleted();
         supersede(batch, row, ended, change, indexed);
         batch.delete(ColumnFamily.LATEST, row);
-        made.add(KeyEvent.copyOf(change, row, Optional.of(ended), Optional.empty()));
+        made.add(
+                KeyEvent.copyOf(
+                        change, row, Optional.of(ended), Optional.empty(), new MemoryStore()));
     }
 
     private static void supersede(

@@ -146,18 +146,18 @@ class RowLayoutTest {
     void encodesAndDecodesAVersion() {
         Bytes value = Bytes.utf8("value");
         VersionRow first = VersionRow.created(new ChangeId(7, 0), value, 9);
-        assertEquals(new Version(value, 7, 7, 1, 9), VersionRow.decode(join(first)));
+        assertEquals(new Version(value, 7, 7, 1, 9), decode(join(first)));
         var later = new ChangeId(1L << 40, 3);
         VersionRow second = VersionRow.after(first.readHead(), later, Bytes.EMPTY, 0);
         assertEquals(later, VersionRow.headOf(join(second)).change());
-        assertEquals(new Version(Bytes.EMPTY, 1L << 40, 7, 2, 0), VersionRow.decode(join(second)));
+        assertEquals(new Version(Bytes.EMPTY, 1L << 40, 7, 2, 0), decode(join(second)));
         VersionRow third =
                 VersionRow.after(
                         VersionRow.whole(join(second)).readHead(),
                         new ChangeId(Long.MAX_VALUE, Integer.MAX_VALUE),
                         value,
                         0);
-        assertEquals(new Version(value, Long.MAX_VALUE, 7, 3, 0), VersionRow.decode(join(third)));
+        assertEquals(new Version(value, Long.MAX_VALUE, 7, 3, 0), decode(join(third)));
     }
 
     @Test
@@ -166,14 +166,18 @@ class RowLayoutTest {
         VersionRow ended = VersionRow.whole(join(row)).deleted();
         assertFalse(row.readHead().deleted());
         assertTrue(ended.readHead().deleted());
-        assertEquals(VersionRow.decode(join(row)), VersionRow.decode(join(ended)));
+        assertEquals(decode(join(row)), decode(join(ended)));
     }
 
     @Test
     void refusesAVersionThatItDoesNotKnow() {
         byte[] row = join(VersionRow.created(new ChangeId(7, 0), Bytes.EMPTY, 0)).toArray();
         row[0] = 8;
-        assertThrows(InvariantViolation.class, () -> VersionRow.decode(Bytes.wrap(row)));
+        assertThrows(InvariantViolation.class, () -> decode(Bytes.wrap(row)));
+    }
+
+    private static Version decode(Bytes row) {
+        return VersionRow.whole(row).versionInMemory();
     }
 
     private static Bytes join(VersionRow row) {

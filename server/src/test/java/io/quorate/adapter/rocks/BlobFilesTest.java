@@ -1,0 +1,166 @@
+package io.quorate.adapter.rocks;
+
+import static io.quorate.core.store.ColumnFamily.VALUES;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreStats;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/** Large values in a real RocksDB: when their family appears, and how their space comes back. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class BlobFilesTest {
+
+    private static final int VALUE_BYTES = 512 << 10;
+    private static final int COUNT = 48;
+
+    @TempDir private Path directory;
+    private RocksStore store;
+
+    /** Without the thread that compacts by the clock: it would race with {@code compactNow}. */
+    @BeforeEach
+    void open() throws IOException {
+        var budget = new RocksBudget(RocksLimits.DEFAULT, Runnable::run);
+        budget.stopThreads();
+        store = RocksOpener.open(directory, budget, StoreListener.NONE);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.utf8("%04d".formatted(number));
+    }
+
+    private static Bytes value(int number) {
+        byte[] value = new byte[VALUE_BYTES];
+        Arrays.fill(value, (byte) number);
+        return Bytes.wrap(value);
+    }
+
+    private void write(Consumer<StoreBatch> rows) {
+        StoreBatch batch = store.batch();
+        rows.accept(batch);
+        while (!store.write(batch)) store.flush();
+    }
+
+    /** Writes the values to blob files of four values each. */
+    private void fill() {
+        store.addValues();
+        for (int i = 0; i < COUNT; i++) {
+            int number = i;
+            write(batch -> batch.put(VALUES, key(number), value(number)));
+            if (i % 4 == 3) store.flush();
+        }
+    }
+
+    private void delete(IntPredicate isDeleted) {
+        write(
+                batch -> {
+                    for (int i = 0; i < COUNT; i++)
+                        if (isDeleted.test(i)) batch.delete(VALUES, key(i));
+                });
+    }
+
+    private List<Path> files(String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+        }
+    }
+
+    @Test
+    void theFamilyAppearsWithTheFirstLargeValueAndStays() throws IOException {
+        assertFalse(store.separates(256));
+        store.close();
+        open();
+        assertFalse(store.has(VALUES), "an old release could not open the store");
+
+        while (!store.separates(VALUE_BYTES)) LockSupport.parkNanos(1_000_000);
+        write(batch -> batch.put(VALUES, key(1), value(1)));
+        store.flush();
+        store.close();
+        open();
+        assertEquals(Optional.of(value(1)), store.get(VALUES, key(1)));
+        assertFalse(store.separates(256));
+    }
+
+    @Test
+    void blobFilesCountTowardTheStoreAndItsHistory() {
+        fill();
+        long all = (long) COUNT * VALUE_BYTES;
+        assertTrue(store.bytes() >= all);
+        StoreStats stats = RocksStores.statsOf(store).orElseThrow();
+        assertEquals(all / 4.0, (double) stats.historyBytes(all * 3 / 4), VALUE_BYTES);
+    }
+
+    @Test
+    void filesThatAreHalfGarbageAreRewritten() {
+        fill();
+        delete(i -> i % 2 == 0);
+        store.compactNow();
+        assertTrue(store.bytes() < COUNT / 2 * VALUE_BYTES + GarbageScan.GARBAGE_BYTES_MIN);
+        for (int i = 0; i < COUNT; i++)
+            assertEquals(i % 2 == 0 ? Optional.empty() : Optional.of(value(i)), get(i));
+    }
+
+    private Optional<Bytes> get(int number) {
+        return store.get(VALUES, key(number));
+    }
+
+    @Test
+    void aLittleGarbageRewritesNoFileButAFileOfOnlyGarbageGoes() throws IOException {
+        fill();
+        List<Path> before = files(".blob");
+        delete(i -> i < 5);
+        store.compactNow();
+        assertEquals(before.subList(1, before.size()), files(".blob"));
+    }
+
+    @Test
+    void theIndexFilesOfManyFlushesAreMerged() throws IOException {
+        store.addValues();
+        for (int i = 0; i < ManualCompactor.SMALL_FILES_MAX + 20; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(VALUES, key, key));
+            store.flush();
+        }
+        store.compactNow();
+        assertTrue(files(".sst").size() < ManualCompactor.SMALL_FILES_MAX);
+        assertEquals(Optional.of(key(0)), get(0));
+    }
+
+    @Test
+    void aFlippedBitInABlobFileIsFoundBeforeAnInstall() throws IOException {
+        fill();
+        assertEquals(Optional.empty(), store.whyCorrupt());
+        store.close();
+        Path file = files(".blob").getLast();
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2 + 100] ^= 1;
+        Files.write(file, bytes);
+        open();
+        assertTrue(store.whyCorrupt().isPresent());
+    }
+}
