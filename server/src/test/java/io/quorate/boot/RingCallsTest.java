@@ -450,4 +450,27 @@ final class RingCallsTest {
             assertTrue(said.toString().contains("use a consensus keyspace"), line + said);
         }
     }
+
+    @Test
+    void callsWithoutContextsGetNone() {
+        KvClient plain =
+                carts.with(carts.options().withoutContexts().withQuorum(QuorumOptions.of(1, 1)));
+        assertEquals(KeyContext.NONE, plain.put(KEY, A).header().context());
+        assertEquals(KeyContext.NONE, plain.get(KEY).header().context());
+        assertEquals(List.of(A), plain.siblings(KEY).values());
+    }
+
+    @Test
+    void sessionsResolvesAndDeletesGetTheirContextsAllTheSame() {
+        KvClient plain = carts.with(carts.options().withoutContexts());
+        plain.put(KEY, A);
+        plain.resolve(KEY, _ -> B);
+        assertEquals(List.of(B), plain.siblings(KEY).values());
+        Session session = plain.session();
+        session.get(KEY);
+        session.put(KEY, A);
+        assertEquals(List.of(A), plain.siblings(KEY).values());
+        assertTrue(plain.delete(KEY).deleted());
+        assertEquals(List.of(), plain.siblings(KEY).values());
+    }
 }

@@ -141,7 +141,8 @@ record CallFactory(
 
     private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
         if (!leg.group().isRing()) return request;
-        return request.toBuilder().setContext(options.inRing(leg.deadlineNanos())).build();
+        var asked = options.withoutContexts().inRing(leg.deadlineNanos());
+        return request.toBuilder().setContext(asked).build();
     }
 
     private <Q extends MessageLite, R, T extends CallResult> LoopTask keyCall(

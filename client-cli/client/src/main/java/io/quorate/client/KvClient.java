@@ -149,7 +149,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
     @Override
     public PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge) {
-        return Siblings.resolve(this, key, merge, options.timeoutNanos());
+        return Siblings.resolve(with(options.withContexts()), key, merge, options.timeoutNanos());
     }
 
     @Override

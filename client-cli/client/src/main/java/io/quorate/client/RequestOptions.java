@@ -122,7 +122,24 @@ public final class RequestOptions {
 
     /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes that set R or W. */
     public RequestOptions withQuorum(QuorumOptions options) {
-        return with(QuorumWire.options(options));
+        boolean noContext = context.getQuorum().getNoContext();
+        return with(QuorumWire.options(options).toBuilder().setNoContext(noContext).build());
+    }
+
+    /**
+     * A copy whose results in a quorum keyspace may have {@link KeyContext#NONE}, which saves the
+     * member time. Use it only if no write will pass a result's context, as where the last writer
+     * wins. Sessions and {@link Kv#resolve} still get their contexts. Other keyspaces reject writes
+     * with this option.
+     */
+    public RequestOptions withoutContexts() {
+        return with(context.getQuorum().toBuilder().setNoContext(true).build());
+    }
+
+    /** Undoes {@link #withoutContexts}. */
+    RequestOptions withContexts() {
+        if (!context.getQuorum().getNoContext()) return this;
+        return with(context.getQuorum().toBuilder().clearNoContext().build());
     }
 
     /**

@@ -45,7 +45,7 @@ public final class Session implements Kv {
 
     Session(KvClient client, Token token, Set<Guarantee> guarantees) {
         this(
-                client,
+                client.with(client.options().withContexts()),
                 EnumSet.copyOf(guarantees),
                 new AtomicReference<>(token.floors()),
                 new KeyContextCache(),

@@ -127,7 +127,11 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
         ring.checkServes(request.getName());
         var options =
                 new RingRequest.Options(
-                        OptionalInt.empty(), 0, RingSession.NONE, RingRequest.SESSION_WAIT_NANOS);
+                        OptionalInt.empty(),
+                        0,
+                        RingSession.NONE,
+                        RingRequest.SESSION_WAIT_NANOS,
+                        false);
         replies.submit(
                 new RingRequest.Repair(options),
                 RingReply.Compared.class,

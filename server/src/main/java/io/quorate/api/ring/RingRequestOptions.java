@@ -41,6 +41,10 @@ record RingRequestOptions(
                 context,
                 token,
                 new RingRequest.Options(
-                        terms.quorum(), terms.timeoutNanos(), session, terms.sessionWaitNanos()));
+                        terms.quorum(),
+                        terms.timeoutNanos(),
+                        session,
+                        terms.sessionWaitNanos(),
+                        terms.needsContext()));
     }
 }

@@ -141,8 +141,11 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
         }
         long waitNanos =
                 context.getWaitMs() > 0 ? Requests.nanos(context.getWaitMs()) : Long.MAX_VALUE;
-        long timeoutNanos = timeoutNanos(context.getQuorum());
-        var terms = new RingRequest.Options(quorum, timeoutNanos, session, waitNanos);
+        QuorumOptions asked = context.getQuorum();
+        boolean needsContext = !asked.getNoContext() || asked.getContextFirst();
+        var terms =
+                new RingRequest.Options(
+                        quorum, timeoutNanos(asked), session, waitNanos, needsContext);
         return new RingRequestOptions(context, token, terms);
     }
 

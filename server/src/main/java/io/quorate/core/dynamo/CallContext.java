@@ -12,6 +12,7 @@ record CallContext(
         long deadlineNanos,
         RingSession session,
         long sessionWaitNanos,
+        boolean needsContext,
         Consumer<RingReply> callback) {
 
     CallContext {
@@ -33,6 +34,7 @@ record CallContext(
 
     /** The context for one step of this request, with its own deadline, session and callback. */
     CallContext with(long stepDeadlineNanos, RingSession stepSession, Consumer<RingReply> then) {
-        return new CallContext(quorum, stepDeadlineNanos, stepSession, sessionWaitNanos, then);
+        return new CallContext(
+                quorum, stepDeadlineNanos, stepSession, sessionWaitNanos, needsContext, then);
     }
 }

@@ -116,7 +116,9 @@ final class ReadRepairer {
                     case COUNTER -> Counters.visibleValues(live);
                     case SET -> Sets.visibleValues(live);
                 };
-        return new RingReply.Item(key, values, ctx.signer.sign(key, row.context()), row, now);
+        Bytes context =
+                callContext.needsContext() ? ctx.signer.sign(key, row.context()) : Bytes.EMPTY;
+        return new RingReply.Item(key, values, context, row, now);
     }
 
     private void repair(Bytes key, Row merged) {

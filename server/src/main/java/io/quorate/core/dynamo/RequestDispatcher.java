@@ -56,7 +56,12 @@ record RequestDispatcher(
         long deadline = ctx.timers.nowNanos() + left;
         var callContext =
                 new CallContext(
-                        quorum, deadline, options.session(), options.sessionWaitNanos(), then);
+                        quorum,
+                        deadline,
+                        options.session(),
+                        options.sessionWaitNanos(),
+                        options.needsContext(),
+                        then);
         switch (call) {
             case RingRequest.Get get -> reads.get(get, callContext);
             case RingRequest.Range range -> reads.range(range, callContext);

@@ -101,6 +101,7 @@ final class WriteCoordinator {
                         timeout,
                         RingSession.NONE,
                         0,
+                        false,
                         false);
         Consumer<RingReply> callback =
                 reply -> {
@@ -112,7 +113,15 @@ final class WriteCoordinator {
     private void admit(Coordinate write, long timeoutNanos, Consumer<RingReply> then) {
         long deadline = ctx.timers.nowNanos() + timeoutNanos;
         int w = ctx.w(write.w());
-        admit(write, new CallContext(w, deadline, write.session(), write.sessionWaitNanos(), then));
+        admit(
+                write,
+                new CallContext(
+                        w,
+                        deadline,
+                        write.session(),
+                        write.sessionWaitNanos(),
+                        write.needsContext(),
+                        then));
     }
 
     private void admit(Coordinate write, CallContext callContext) {
@@ -218,10 +227,12 @@ final class WriteCoordinator {
 
     private RingReply reply(
             Coordinate write, LocalWriter.Written written, RowReplicator.Copies copies) {
+        // If the outcome is unknown, a retry needs the context to replace this write.
+        boolean signs = write.needsContext() || !copies.areEnough();
         var receipt =
                 new RingReply.Receipt(
                         written.dot(),
-                        ctx.signer.sign(write.key(), written.context()),
+                        signs ? ctx.signer.sign(write.key(), written.context()) : Bytes.EMPTY,
                         written.superseded(),
                         written.row().values().size(),
                         copies.replicas(),

@@ -263,7 +263,8 @@ final class WriteForwarder {
                             left - left / 10,
                             callContext.session(),
                             callContext.sessionWaitNanos(),
-                            !write.context().isEmpty());
+                            !write.context().isEmpty(),
+                            callContext.needsContext() || !to.equals(ctx.self));
             boolean readsTerms =
                     to.equals(ctx.self)
                             || ctx.hasVersion(ClusterVersion.WITH_REPAIRS)

@@ -72,7 +72,8 @@ record RingMessageReader(RowReader from) {
                 plain.timeoutNanos(),
                 plain.session(),
                 from.varint(),
-                from.unsignedByte() == 1);
+                from.unsignedByte() == 1,
+                true);
     }
 
     private RingMessage mutationOf(long id, Bytes key, Row observed) {
@@ -86,7 +87,8 @@ record RingMessageReader(RowReader from) {
                 from.varint(),
                 session(),
                 from.varint(),
-                from.unsignedByte() == 1);
+                from.unsignedByte() == 1,
+                true);
     }
 
     private Mutation mutation() {

@@ -33,7 +33,7 @@ class CoordinatorTest extends ScriptedRingFixture {
     private final List<RingReply> replies = new ArrayList<>();
 
     private void beginAWriteThatIsAhead(long waitNanos) {
-        var terms = new RingRequest.Options(OptionalInt.of(1), 0, AHEAD, waitNanos);
+        var terms = new RingRequest.Options(OptionalInt.of(1), 0, AHEAD, waitNanos, true);
         a.call(
                 RingValues.write(
                         CART, Optional.of(CART), BLIND, RingRequest.QuorumMode.REPLICAS, terms),

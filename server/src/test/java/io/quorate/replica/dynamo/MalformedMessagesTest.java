@@ -80,6 +80,7 @@ class MalformedMessagesTest extends RingFixture {
                         1_000_000,
                         session,
                         7,
+                        true,
                         true));
         var share = new Sibling(Dot.first(0, 1), 0, Optional.of(CART), 7);
         for (Mutation mutation :
@@ -100,7 +101,8 @@ class MalformedMessagesTest extends RingFixture {
                             1_000_000,
                             session,
                             7,
-                            false));
+                            false,
+                            true));
         return List.copyOf(byKind.values());
     }
 }

@@ -155,7 +155,7 @@ class RingWritesTest extends RingFixture {
                         DotSet.NONE, DotSet.NONE, EnumSet.allOf(RingSession.Guarantee.class));
         cluster.cutOff(c);
         put(c, 1, "milk");
-        var options = new RingRequest.Options(OptionalInt.of(1), 0, session, 30_000_000);
+        var options = new RingRequest.Options(OptionalInt.of(1), 0, session, 30_000_000, true);
         var write =
                 RingValues.write(
                         CART, Optional.of(CART), BLIND, RingRequest.QuorumMode.REPLICAS, options);
@@ -268,5 +268,18 @@ class RingWritesTest extends RingFixture {
         assertEquals(List.of("from a fast clock"), get(c, 2));
         assertAllConvergeTo("last", "over it");
         assertEquals(List.of("last"), get(b, 1));
+    }
+
+    @Test
+    void aWriteThatNeedsNoContextGetsOneOnlyIfItsOutcomeIsUnknown() {
+        var options = new RingRequest.Options(OptionalInt.of(3), 0, session, 0, false);
+        var write =
+                RingValues.write(
+                        CART, Optional.of(CART), BLIND, RingRequest.QuorumMode.REPLICAS, options);
+        assertEquals(Bytes.EMPTY, done(call(a, write)).context());
+        lose(RingMessage.Merged.class);
+        var unknown = assertInstanceOf(RingReply.Unknown.class, call(a, write));
+        put(a, 1, "tea", unknown.receipt().orElseThrow().context());
+        assertEquals(List.of("cart", "tea"), stored(a));
     }
 }

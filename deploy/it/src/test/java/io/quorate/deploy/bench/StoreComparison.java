@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
                   quorate     the Java client as it comes, which batches under load
                   unary       the Java client with a call for each request
                   paxos       the same under Multi-Paxos
-                  ring        a quorum keyspace with R=W=2, where the last writer wins
+                  ring        a quorum keyspace with R=W=2, last writer wins, no contexts
                   unary-ring  the same with a call for each request
                   groups      64 keyspaces with a group each
                   etcd-api    Quorate through the client of 'etcd'

@@ -115,12 +115,13 @@ final class TurnClient implements Callable<Integer> {
     }
 
     private Map<String, Target> ofJavaClient() {
-        var options = RequestOptions.defaults().withTimeout(Duration.ofSeconds(30));
+        var patient = RequestOptions.defaults().withTimeout(Duration.ofSeconds(30));
+        var options = store.isRing() ? patient.withoutContexts() : patient;
 
         KvClient client =
                 KvClient.builder()
                         .endpoints(endpoints)
-                        .options(options)
+                        .options(patient)
                         .transport(Transport.EPOLL)
                         .batching(store.isUnary() ? Batching.NEVER : Batching.BY_LOAD)
                         .build();

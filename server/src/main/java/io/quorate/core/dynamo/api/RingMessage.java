@@ -35,6 +35,8 @@ public sealed interface RingMessage {
      * @param w the write quorum; 0 for the keyspace's default, which may change while the write
      *     waits
      * @param hasContext whether the client gave a causal context, even an empty one
+     * @param needsContext whether the reply must have a causal context. The encoding lacks this
+     *     field, so it is true unless a member sends the write to itself
      */
     record Coordinate(
             long id,
@@ -46,7 +48,8 @@ public sealed interface RingMessage {
             long timeoutNanos,
             RingSession session,
             long sessionWaitNanos,
-            boolean hasContext)
+            boolean hasContext,
+            boolean needsContext)
             implements RingMessage {
 
         /** Creates the message in the form that members before cluster version 4 send. */
@@ -69,7 +72,8 @@ public sealed interface RingMessage {
                     timeoutNanos,
                     session,
                     RingRequest.SESSION_WAIT_NANOS,
-                    !context.isEmpty());
+                    !context.isEmpty(),
+                    true);
         }
 
         /** Whether members before cluster version 7 can decode this message. */

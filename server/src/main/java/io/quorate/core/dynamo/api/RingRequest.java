@@ -25,9 +25,14 @@ public sealed interface RingRequest {
      * @param timeoutNanos 0 for the default of 1 s; more than 5 s count as 5 s
      * @param sessionWaitNanos how long replicas that are behind the session may take to catch up;
      *     more than 500 ms count as 500 ms
+     * @param needsContext if false, the reply's causal context may be empty
      */
     record Options(
-            OptionalInt quorum, long timeoutNanos, RingSession session, long sessionWaitNanos) {}
+            OptionalInt quorum,
+            long timeoutNanos,
+            RingSession session,
+            long sessionWaitNanos,
+            boolean needsContext) {}
 
     /** Whether a read waits for its read repair. */
     enum RepairMode {
@@ -87,7 +92,12 @@ public sealed interface RingRequest {
             int replicas = r.orElse(Math.clamp(w, 1, settings.r()));
             OptionalInt quorum = isDefault ? OptionalInt.empty() : OptionalInt.of(replicas);
             var ofRead =
-                    new Options(quorum, options.timeoutNanos, session, options.sessionWaitNanos);
+                    new Options(
+                            quorum,
+                            options.timeoutNanos,
+                            session,
+                            options.sessionWaitNanos,
+                            options.needsContext);
             return new Get(key, RepairMode.BACKGROUND, ofRead);
         }
     }

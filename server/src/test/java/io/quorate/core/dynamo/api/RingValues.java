@@ -16,7 +16,7 @@ public final class RingValues {
     public static RingRequest.Options options(
             OptionalInt quorum, long timeoutNanos, RingSession session) {
         return new RingRequest.Options(
-                quorum, timeoutNanos, session, RingRequest.SESSION_WAIT_NANOS);
+                quorum, timeoutNanos, session, RingRequest.SESSION_WAIT_NANOS, true);
     }
 
     /** A put, or a delete if there is no value, with the default R. */
