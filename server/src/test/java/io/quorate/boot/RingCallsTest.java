@@ -457,6 +457,7 @@ final class RingCallsTest {
                 carts.with(carts.options().withoutContexts().withQuorum(QuorumOptions.of(1, 1)));
         assertEquals(KeyContext.NONE, plain.put(KEY, A).header().context());
         assertEquals(KeyContext.NONE, plain.get(KEY).header().context());
+        assertEquals(List.of(), plain.get(KEY).header().quorum().orElseThrow().writes());
         assertEquals(List.of(A), plain.siblings(KEY).values());
     }
 

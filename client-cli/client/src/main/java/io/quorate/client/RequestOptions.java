@@ -128,9 +128,9 @@ public final class RequestOptions {
 
     /**
      * A copy whose results in a quorum keyspace may have {@link KeyContext#NONE}, which saves the
-     * member time. Use it only if no write will pass a result's context, as where the last writer
-     * wins. Sessions and {@link Kv#resolve} still get their contexts. Other keyspaces reject writes
-     * with this option.
+     * member time. A get's receipt then names no writes either. Use it only if no write will pass a
+     * result's context, as where the last writer wins. Sessions and {@link Kv#resolve} still get
+     * their contexts. Other keyspaces reject writes with this option.
      */
     public RequestOptions withoutContexts() {
         return with(context.getQuorum().toBuilder().setNoContext(true).build());

@@ -88,7 +88,7 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
                 receipt(found)
                         .setContext(Payloads.toWire(item.context()))
                         .setValues(item.values().size());
-        if (!holdsDataType())
+        if (options.terms().needsContext() && !holdsDataType())
             for (Sibling value : item.values())
                 receipt.addWrites(ring.ring().get().name(value.dot()));
         return header(options, found.session()).setQuorum(receipt).build();
