@@ -33,6 +33,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
 
     /** Merges two rows, dropping each value that either has replaced ("sync" in Gonçalves 2015). */
     public Row merge(Row other) {
+        if (siblings.isEmpty() && context.isEmpty()) return other;
         List<Sibling> kept = new ArrayList<>(siblings.size() + other.siblings.size());
         int here = 0;
         int there = 0;

@@ -2,12 +2,15 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingRequest.RepairMode;
 import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.RowStore;
 import io.quorate.core.dynamo.api.ScanRange;
 
 import java.util.LinkedHashMap;
@@ -42,7 +45,31 @@ final class ReadCoordinator {
 
     void get(RingRequest.Get get, CallContext callContext) {
         var span = ScanRange.of(get.key());
+        if (callContext.quorum() == 1 && tryGetLocally(span, get, callContext)) return;
         new Read(span, get.repair(), callContext, merged -> merged.completeGet(get.key())).begin();
+    }
+
+    /**
+     * Answers a get with R = 1 from this member's own row, without messages or timers. Returns
+     * false if the get may have to wait, ask another replica, or fail.
+     */
+    private boolean tryGetLocally(ScanRange span, RingRequest.Get get, CallContext callContext) {
+        boolean isReader =
+                ctx.is(ReplicaCondition.SERVING) && ctx.ring().readers().contains(ctx.self);
+        if (!isReader || ctx.isOverMemoryLimit()) return false;
+        NodeClock clock = ctx.buffer.durable().clock();
+        DotSet required = callContext.session().requiredForRead();
+        DotSet lost = clock.lost(required);
+        if (!clock.seen().covers(required) || required.intersects(lost)) return false;
+        SortedMap<NodeId, RowPage> pages = new TreeMap<>();
+        try {
+            pages.put(ctx.self, ctx.stored.page(span, clock.seen()));
+        } catch (RowStore.CorruptRowException corrupt) {
+            return false; // The ordinary read reports the corruption, and asks the other replicas.
+        }
+        new ReadRepairer(ctx, replicator, get.repair(), callContext, pages, lost)
+                .completeGet(get.key());
+        return true;
     }
 
     void range(RingRequest.Range range, CallContext callContext) {

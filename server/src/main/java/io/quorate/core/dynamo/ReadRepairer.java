@@ -126,6 +126,9 @@ final class ReadRepairer {
             isConfirmed &= copiesNeeded == 0;
             return;
         }
+        // A lone response differs from the merged row only if a tombstone dropped one of its
+        // values.
+        if (pages.size() == 1 && !merged.hasTombstone()) return;
         List<NodeId> have = new ArrayList<>();
         List<NodeId> lack = new ArrayList<>();
         for (NodeId replica : pages.keySet()) {
