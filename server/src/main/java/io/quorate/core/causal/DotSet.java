@@ -66,8 +66,11 @@ public final class DotSet {
      */
     public static DotSet of(List<Run> runs) {
         if (runs.isEmpty()) return NONE;
-        List<Run> sorted = new ArrayList<>(runs);
-        sorted.sort(Comparator.comparingLong(Run::from));
+        List<Run> sorted = runs;
+        if (runs.size() > 1) {
+            sorted = new ArrayList<>(runs);
+            sorted.sort(Comparator.comparingLong(Run::from));
+        }
         long[] bounds = new long[2 * sorted.size()];
         int size = 0;
         for (Run run : sorted) {
@@ -81,7 +84,7 @@ public final class DotSet {
                 bounds[size++] = run.to;
             }
         }
-        return new DotSet(Arrays.copyOf(bounds, size));
+        return new DotSet(size == bounds.length ? bounds : Arrays.copyOf(bounds, size));
     }
 
     /** All write ids that the replica at this seat (position in the replica set) can ever issue. */
@@ -105,8 +108,9 @@ public final class DotSet {
     /** Lists every dot in ascending order. Use it only for small sets. */
     public List<Dot> list() {
         List<Dot> dots = new ArrayList<>();
-        for (Run run : runs()) {
-            for (long number = run.from; number < run.to; number++) dots.add(new Dot(number));
+        for (int i = 0; i < bounds.length; i += 2) {
+            for (long number = bounds[i]; number < bounds[i + 1]; number++)
+                dots.add(new Dot(number));
         }
         return dots;
     }
@@ -147,12 +151,21 @@ public final class DotSet {
     }
 
     private boolean covers(long from, long to) {
-        int above = Math.abs(Arrays.binarySearch(bounds, from) + 1);
+        int above = boundsUpTo(from);
         return above % 2 == 1 && to <= bounds[above];
     }
 
+    /** How many bounds are at most this number. The count is odd if the number is in a run. */
+    private int boundsUpTo(long number) {
+        return Math.abs(Arrays.binarySearch(bounds, number) + 1);
+    }
+
     public boolean intersects(DotSet other) {
-        return !intersect(other).isEmpty();
+        for (int i = 0; i < bounds.length; i += 2) {
+            int above = other.boundsUpTo(bounds[i]);
+            if (above % 2 == 1 || bounds[i + 1] > other.bound(above)) return true;
+        }
+        return false;
     }
 
     public DotSet with(Dot dot) {
@@ -162,11 +175,18 @@ public final class DotSet {
     public DotSet with(DotSet other) {
         if (covers(other)) return this;
         if (other.covers(this)) return other;
+        // Nearly every write only makes one run longer.
+        int end = other.runCount() == 1 ? Arrays.binarySearch(bounds, other.bounds[0]) : -1;
+        if (end % 2 == 1 && other.bounds[1] < bound(end + 1)) {
+            long[] longer = bounds.clone();
+            longer[end] = other.bounds[1];
+            return new DotSet(longer);
+        }
         return combine(other, (here, there) -> here || there);
     }
 
     public DotSet without(DotSet other) {
-        if (other.isEmpty()) return this;
+        if (!intersects(other)) return this;
         if (other.covers(this)) return NONE;
         return combine(other, (here, there) -> here && !there);
     }

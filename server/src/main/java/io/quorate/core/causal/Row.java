@@ -82,6 +82,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
 
     /** The siblings that are not deletes. */
     public List<Sibling> values() {
+        if (siblings.size() == 1 && !siblings.getFirst().isDelete()) return siblings;
         return filter(sibling -> !sibling.isDelete()).siblings;
     }
 

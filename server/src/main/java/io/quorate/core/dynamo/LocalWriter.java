@@ -86,7 +86,8 @@ final class LocalWriter {
         Optional<Dot> next = ctx.dotAllocator.next();
         if (next.isEmpty()) return new Rejected(RingRefusals.SIBLINGS_FULL);
         Dot dot = next.get();
-        Row before = ctx.merger.row(write.key());
+        Row stored = ctx.buffer.row(write.key());
+        Row before = ctx.merger.fill(write.key(), stored);
         // Refuse the write if a causal context already covers its new id (dot): the merge would
         // drop it as overwritten.
         if (before.context().covers(dot) || write.observed().context().covers(dot))
@@ -96,8 +97,8 @@ final class LocalWriter {
         Row after = before.merge(own);
         Optional<RingReply.Refused> refusal = whyRefuse(write, before, after);
         if (refusal.isPresent()) return new Rejected(refusal.get());
-        if (ctx.merger.merge(write.key(), after, DotSet.of(dot)) == RowMerger.Result.TOO_LARGE)
-            return new Rejected(RingRefusals.SIBLINGS_FULL);
+        if (ctx.merger.merge(write.key(), stored, after, DotSet.of(dot))
+                == RowMerger.Result.TOO_LARGE) return new Rejected(RingRefusals.SIBLINGS_FULL);
         ctx.dotAllocator.markIssued(dot);
         change.whenWritten.run();
         long now = ctx.time().correctedMillis();

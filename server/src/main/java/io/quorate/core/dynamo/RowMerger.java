@@ -112,7 +112,8 @@ final class RowMerger {
         return fill(key, buffer.row(key));
     }
 
-    private Row fill(Bytes key, Row row) {
+    /** Gives a key's row from the write buffer its full causal context. */
+    Row fill(Bytes key, Row row) {
         Row filled = row.fill(buffer.clock().seen().base());
         return key.compareTo(fullSyncPosition) < 0 ? filled.fill(fullSyncClock.base()) : filled;
     }
@@ -123,7 +124,11 @@ final class RowMerger {
      * are added only if they do not leave too many gaps in the vector.
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
-        Row before = buffer.row(key);
+        return merge(key, buffer.row(key), theirs, writes);
+    }
+
+    /** Merges into {@code before}, the key's row that the caller has just read from the buffer. */
+    Result merge(Bytes key, Row before, Row theirs, DotSet writes) {
         Row merged = LastWriterWins.withoutDeleted(ctx.ring(), fill(key, before).merge(theirs));
         DotSet seen = buffer.clock().seen();
         DotSet newDots =
@@ -135,6 +140,7 @@ final class RowMerger {
     private DotSet withinGapLimit(DotSet dots) {
         DotSet seen = buffer.clock().seen();
         int runsMax = Math.max(seen.runCount(), ctx.limits.gapsMax());
+        if (seen.runCount() + dots.runCount() <= runsMax) return dots;
         return seen.with(dots).runCount() <= runsMax ? dots : DotSet.NONE;
     }
 

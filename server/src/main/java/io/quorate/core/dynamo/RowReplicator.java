@@ -8,12 +8,11 @@ import io.quorate.core.dynamo.api.Hint;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRequest;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -57,12 +56,12 @@ final class RowReplicator {
 
     void onMerged(NodeId by, long id) {
         Replication replication = replications.get(id);
-        if (replication != null && replication.replicas.add(by)) replication.completeIfEnough();
+        if (replication != null) replication.count(by, replication.replicas);
     }
 
     void onHintStored(NodeId by, long id) {
         Replication replication = replications.get(id);
-        if (replication != null && replication.hints.add(by)) replication.completeIfEnough();
+        if (replication != null) replication.count(by, replication.hints);
     }
 
     private final class Replication {
@@ -70,8 +69,8 @@ final class RowReplicator {
         private final Optional<Dot> write;
         private final Goal goal;
         private final Consumer<Copies> then;
-        private final Set<NodeId> replicas = new LinkedHashSet<>();
-        private final Set<NodeId> hints = new LinkedHashSet<>();
+        private final List<NodeId> replicas = new ArrayList<>();
+        private final List<NodeId> hints = new ArrayList<>();
         private final Timers.Timer retryTimer = ctx.timers.timer();
         private final Timers.Timer deadline = ctx.timers.timer();
 
@@ -113,7 +112,13 @@ final class RowReplicator {
             }
         }
 
-        void completeIfEnough() {
+        void count(NodeId member, List<NodeId> among) {
+            if (among.contains(member)) return;
+            among.add(member);
+            completeIfEnough();
+        }
+
+        private void completeIfEnough() {
             if (areEnough()) end();
         }
 

@@ -51,15 +51,23 @@ public final class RedoRecord {
     /** An empty redo record, which changes no row. */
     static final Bytes NOTHING = Bytes.wrap(new byte[] {END});
 
-    private final RowWriter to = new RowWriter(USUAL_BYTES);
+    private final RowWriter to;
     private final RowWriter scratch = new RowWriter(USUAL_BYTES);
     private final Map<Integer, List<DotSet.Run>> droppedHints = new TreeMap<>();
 
-    private RedoRecord() {}
+    private RedoRecord(List<StoreEdit> edits) {
+        int bytes = USUAL_BYTES;
+        for (StoreEdit edit : edits) {
+            // A row's key is also in the list of changes.
+            if (edit instanceof StoreEdit.SetRow set)
+                bytes += 2 * set.key().size() + set.after().bytes() + 2 * Long.BYTES;
+        }
+        this.to = new RowWriter(bytes);
+    }
 
     /** {@code journalledVersion} is the version of the last ring configuration in the journal. */
     static Bytes encode(RingEffect.Persist persist, long journalledVersion) {
-        var redo = new RedoRecord();
+        var redo = new RedoRecord(persist.edits());
         persist.edits().forEach(redo::add);
         redo.droppedHints.forEach((seat, runs) -> redo.dropHints(seat, DotSet.of(runs)));
         RingMetadata metadata = persist.metadata();

@@ -27,6 +27,7 @@ class DotSetTest {
                 assertEquals(dots(one | other), dots(one).with(dots(other)));
                 assertEquals(dots(one & other), dots(one).intersect(dots(other)));
                 assertEquals(dots(one & ~other), dots(one).without(dots(other)));
+                assertEquals((one & other) != 0, dots(one).intersects(dots(other)));
                 assertEquals((other & ~one) == 0, dots(one).covers(dots(other)));
             }
         }
