@@ -1,7 +1,5 @@
 package io.quorate.client;
 
-import com.google.protobuf.ByteString;
-
 import io.quorate.v1.DataType;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.ReadRepair;
@@ -90,7 +88,9 @@ final class QuorumWire {
                 new KeyContext(Bytes.of(receipt.getContext())),
                 List.copyOf(receipt.getWritesList()),
                 receipt.getValues(),
-                receipt.getRepairsList().stream().map(QuorumWire::repair).toList());
+                receipt.getRepairsCount() == 0
+                        ? List.of()
+                        : receipt.getRepairsList().stream().map(QuorumWire::repair).toList());
     }
 
     private static QuorumReceipt.Repair repair(ReadRepair repair) {
@@ -102,11 +102,10 @@ final class QuorumWire {
     }
 
     static Siblings siblings(GetResponse response) {
-        List<ByteString> values =
+        List<Bytes> values =
                 response.hasKv()
-                        ? List.of(response.getKv().getValue())
-                        : response.getSiblingsList();
-        return new Siblings(
-                Wire.header(response.getHeader()), values.stream().map(Bytes::of).toList());
+                        ? List.of(Bytes.of(response.getKv().getValue()))
+                        : response.getSiblingsList().stream().map(Bytes::of).toList();
+        return new Siblings(Wire.header(response.getHeader()), values);
     }
 }

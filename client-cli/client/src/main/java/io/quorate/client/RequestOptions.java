@@ -37,6 +37,9 @@ public final class RequestOptions {
     private final String member;
     private final RequestContext context;
 
+    /** The last result of {@link #inRing}, which calls with the same time left share. */
+    private volatile RequestContext lastInRing = RequestContext.getDefaultInstance();
+
     private RequestOptions(
             Duration timeout,
             Optional<Consistency> consistency,
@@ -228,11 +231,16 @@ public final class RequestOptions {
      * as a timeout, so that the client learns a write's outcome before the call times out.
      */
     RequestContext inRing(long deadlineNanos) {
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        long timeoutMillis = Math.max(1, leftMillis / 2);
+        RequestContext last = lastInRing;
+        if (last.getQuorum().getTimeoutMs() == timeoutMillis) return last;
         var asked = context.toBuilder();
         if (consistency.isEmpty()) asked.clearLevel();
-        long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-        asked.getQuorumBuilder().setTimeoutMs(Math.max(1, leftMillis / 2));
-        return asked.build();
+        asked.getQuorumBuilder().setTimeoutMs(timeoutMillis);
+        RequestContext next = asked.build();
+        lastInRing = next;
+        return next;
     }
 
     /**
