@@ -34,7 +34,7 @@ public final class RingBatch extends ClientCall.Listener<PipelineResponse> {
      * The most operations in a batch. It is small, so that several batches in flight keep the
      * client, the member and its disk busy at once.
      */
-    private static final int OPERATIONS_MAX = 64;
+    private static final int OPERATIONS_MAX = 128;
 
     /**
      * What requests must have in common to share a batch. A member answers them together, so they
