@@ -26,10 +26,13 @@ import java.util.stream.Stream;
 public final class FileDisk implements Disk {
 
     /**
-     * The chunk size for zero-filling a new file, in bytes. Each chunk is fsynced; a larger one
-     * would delay the journal's fsyncs.
+     * The size of one write of zeros to a new file. Linux caches a file in units (folios) as large
+     * as the writes that filled it, and a small append costs more in a large unit.
      */
-    private static final int ZEROS_BYTES = 1 << 20;
+    private static final int ZEROS_BYTES = 32 << 10;
+
+    /** A new file is fsynced after this many zeros. More would delay the journal's fsyncs. */
+    private static final int SYNC_BYTES = 1 << 20;
 
     private final Path directory;
 
@@ -78,9 +81,11 @@ public final class FileDisk implements Disk {
         var file = new ChannelFile(path, FileChannel.open(path, CREATE_NEW, READ, WRITE));
         try {
             ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes));
-            for (long at = 0; at < bytes; at += zeros.limit()) {
-                zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
-                file.write(at, zeros);
+            for (long from = 0; from < bytes; from += SYNC_BYTES) {
+                long to = Math.min(from + SYNC_BYTES, bytes);
+                for (long at = from; at < to; at += ZEROS_BYTES) {
+                    file.write(at, zeros.clear().limit((int) Math.min(ZEROS_BYTES, to - at)));
+                }
                 file.sync();
             }
         } catch (IOException e) {

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 
 /** What a power cut must not undo. */
@@ -37,6 +39,15 @@ final class FsyncTest {
         FileDisk disk = FileDisk.open(parent);
         List<Path> forced = FsyncRecorder.during(() -> disk.create(FILE, 10).close());
         assertEquals(List.of(parent.resolve(FILE)), forced);
+    }
+
+    @Test
+    void aLargeFileIsSyncedOnceForEachMebibyte() throws Exception {
+        FileDisk disk = FileDisk.open(parent);
+        int bytes = (2 << 20) + 40_000;
+        List<Path> forced = FsyncRecorder.during(() -> disk.create(FILE, bytes).close());
+        assertEquals(Collections.nCopies(3, parent.resolve(FILE)), forced);
+        assertEquals(bytes, Files.size(parent.resolve(FILE)));
     }
 
     @Test
