@@ -302,7 +302,9 @@ public final class Node implements AutoCloseable {
         network.reconciler().reconcile(now);
         network.standby().run(now, network.servers());
         network.health().check(now);
-        storage.directory().format().follow(now, storage.first().state().clusterVersion());
+        int clusterVersion = storage.first().state().clusterVersion();
+        storage.directory().format().follow(now, clusterVersion);
+        threads.journal().follow(clusterVersion);
         network.peers().flush();
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.adapter.file;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalCorruptException;
@@ -36,6 +37,7 @@ public final class JournalThread implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile boolean hasFailed;
     private volatile boolean isHalted;
+    private volatile int clusterVersion = ClusterVersion.FIRST;
 
     /**
      * Takes ownership of the journal. Nothing happens before {@link #start}. {@code reserve} keeps
@@ -55,6 +57,11 @@ public final class JournalThread implements AutoCloseable {
         preallocator.start();
         thread.start();
         return this;
+    }
+
+    /** Tells the journal the cluster's version, which decides the format that it may write. */
+    public void follow(int version) {
+        if (version != clusterVersion) clusterVersion = version;
     }
 
     /** Drops all records of a group that has stopped and will post no more requests. */
@@ -106,7 +113,7 @@ public final class JournalThread implements AutoCloseable {
     /** Writes at most one batch and serves at most one read of entries. Returns false if idle. */
     private boolean turn() throws IOException, JournalCorruptException {
         preallocator.fault().ifPresent(JournalThread::fail);
-        work.pollPreallocator();
+        work.pollPreallocator(clusterVersion);
         boolean hasWritten = writeBatch();
         if (!work.hasFetch()) return hasWritten;
         work.fetch();

@@ -47,6 +47,9 @@ public final class ClusterVersion {
     /** The first cluster version in which no user can use up all leases or client registrations. */
     public static final int WITH_RESERVES = 9;
 
+    /** The version since which the journal overwrites the files of released segments. */
+    public static final int WITH_REUSED_SEGMENTS = 9;
+
     /** The version that brought {@link Command.SkipRevisions}. */
     public static final int WITH_REVISION_SKIPS = 9;
 

@@ -18,6 +18,8 @@ final class BatchEncoder {
     /** The most bytes after a batch's last record: padding and the trailer. */
     private static final int TAIL_BYTES = 7 + JournalFormat.BATCH_TRAILER_BYTES;
 
+    private static final byte[] ZEROS = new byte[JournalFormat.PAGE_BYTES];
+
     private final int bytesMax;
     private final CRC32C crc = new CRC32C();
     private ByteBuffer buffer;
@@ -26,7 +28,7 @@ final class BatchEncoder {
     /** {@code bytesMax} is the largest size of a batch, header included. */
     BatchEncoder(int bytesMax) {
         this.bytesMax = bytesMax;
-        this.buffer = JournalFormat.allocate(Math.min(bytesMax, FIRST_BYTES));
+        this.buffer = JournalFormat.allocate(Math.min(bytesMax, FIRST_BYTES) + ZEROS.length);
     }
 
     /** Begins a batch, and drops the content of the buffer. */
@@ -133,10 +135,10 @@ final class BatchEncoder {
     }
 
     private void reserve(int bytes) {
-        if (buffer.remaining() >= bytes + TAIL_BYTES) return;
+        if (buffer.remaining() >= bytes + TAIL_BYTES + ZEROS.length) return;
         int doubled = Math.min(2 * buffer.capacity(), bytesMax);
         int wanted = Math.max(buffer.position() + bytes + TAIL_BYTES, doubled);
-        ByteBuffer larger = JournalFormat.allocate(wanted);
+        ByteBuffer larger = JournalFormat.allocate(wanted + ZEROS.length);
         larger.put(buffer.flip());
         buffer = larger;
     }
@@ -166,5 +168,11 @@ final class BatchEncoder {
         buffer.putLong(identity + sequence);
         buffer.flip();
         return new Sealed(buffer, sum, round);
+    }
+
+    /** The bytes of the sealed batch, followed by zeros: at most a page of them. */
+    ByteBuffer withZeros(int zeros) {
+        int end = buffer.limit();
+        return buffer.limit(end + zeros).put(end, ZEROS, 0, zeros);
     }
 }

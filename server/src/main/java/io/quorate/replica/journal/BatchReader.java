@@ -14,11 +14,11 @@ final class BatchReader {
     /** The least number of bytes to read at once, so that many small batches cost one read. */
     private static final int WINDOW_BYTES = 128 << 10;
 
-    private final long identity;
     private final CRC32C crc = new CRC32C();
     private ByteBuffer window = JournalFormat.allocate(0);
 
     private Segment segment;
+    private long identity;
     private int windowAt;
 
     private int loadedAt = -1;
@@ -28,18 +28,15 @@ final class BatchReader {
     private int sum;
     private long round;
 
-    BatchReader(long identity) {
-        this.identity = identity;
-    }
-
     /** Switches to a segment, and discards the buffered bytes, which may be stale. */
     void open(Segment of) {
         segment = of;
+        identity = of.batchIdentity;
         window.limit(0);
         loadedAt = -1;
     }
 
-    /** Loads the batch at an offset; false if no intact batch of this journal is there. */
+    /** Loads the batch at an offset; false if no intact batch of this segment is there. */
     boolean load(int offset) throws IOException {
         if (loadedAt == offset) return true;
         loadedAt = -1;
@@ -83,6 +80,12 @@ final class BatchReader {
             throw new IOException(
                     "journal file " + segment.name + " ends before " + (offset + wanted));
         }
+    }
+
+    /** The eight bytes at an offset in the segment. */
+    long word(int offset) throws IOException {
+        moveWindow(offset, Long.BYTES);
+        return window.getLong(at(offset));
     }
 
     ByteBuffer window() {

@@ -15,11 +15,7 @@ import java.util.Optional;
 /** Reads log entries back from the journal's segments, at the positions that the index gives. */
 final class EntryReader {
 
-    private final BatchReader reader;
-
-    EntryReader(long identity) {
-        this.reader = new BatchReader(identity);
-    }
+    private final BatchReader reader = new BatchReader();
 
     /**
      * Reads a group's entries up to the first gap; none if the first entry is missing. {@code

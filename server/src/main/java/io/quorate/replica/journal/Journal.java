@@ -33,7 +33,7 @@ public final class Journal implements AutoCloseable {
     private final JournalIndex groups;
     private final Segments segments;
     private final List<String> holes;
-    private final EntryReader reader;
+    private final EntryReader reader = new EntryReader();
     private final BatchEncoder encoder;
     private final BatchEncoder ownEncoder;
     private final SegmentAllocator ownAllocator;
@@ -50,11 +50,10 @@ public final class Journal implements AutoCloseable {
         this.limits = limits;
         this.identity = found.identity();
         this.groups = found.groups();
-        this.segments = new Segments(found.segments());
+        this.segments = new Segments(found.segments(), limits.segmentBytes());
         this.holes = found.holes();
         this.sequence = found.sequence();
         this.crc = found.crc();
-        this.reader = new EntryReader(identity);
         this.encoder = new BatchEncoder(limits.batchBytesMax());
         this.ownEncoder = new BatchEncoder(limits.segmentBytes() / 2);
         this.ownAllocator =
@@ -227,12 +226,14 @@ public final class Journal implements AutoCloseable {
     /** Appends a batch to a segment, and adds it to the index. */
     private void append(Segment segment, BatchEncoder batch) throws IOException {
         int recordsTo = segment.end + batch.recordsEnd();
-        BatchEncoder.Sealed sealed = batch.seal(sequence + 1, identity, crc, groups.highestRound());
-        segment.file.write(segment.end, sealed.bytes());
         int at = segment.end;
+        int end = at + batch.bytes();
+        BatchEncoder.Sealed sealed =
+                batch.seal(sequence + 1, segment.batchIdentity, crc, groups.highestRound());
+        segment.file.write(at, batch.withZeros(padding(segment, at, end)));
         int from = at + JournalFormat.BATCH_HEADER_BYTES;
         ByteBuffer buffer = sealed.bytes();
-        segment.end += buffer.limit();
+        segment.end = end;
         sequence++;
         crc = sealed.crc();
         groups.promisedUpTo(sealed.round());
@@ -241,6 +242,17 @@ public final class Journal implements AutoCloseable {
         } catch (JournalCorruptException e) {
             throw new InvariantViolation("a batch that was just made makes no sense", e);
         }
+    }
+
+    /**
+     * The number of zeros that extend a write to the end of its last page. The operating system
+     * would otherwise read that page from the disk first, unless it is cached. A page that the
+     * previous batch has begun is cached, so a write within it needs no zeros.
+     */
+    private int padding(Segment segment, int from, int to) {
+        int zeros = Math.floorMod(-to, limits.pageBytes());
+        boolean beginsPage = to + zeros - limits.pageBytes() >= from;
+        return beginsPage ? Math.min(zeros, segment.bytes - to) : 0;
     }
 
     /** Makes the staged records durable, by an fsync. */
@@ -260,19 +272,20 @@ public final class Journal implements AutoCloseable {
      * renamed into the journal. Only after that is the old segment marked as full.
      */
     private void roll() throws IOException {
-        SpareSegment next = spare != null ? spare : ownAllocator.prepare();
-        spare = null;
+        SpareSegment next = takeNextFile();
         try {
             long number = current == null ? 1 : current.number + 1;
             String name = JournalFormat.segmentName(number);
-            var segment = new Segment(number, name, next.file(), next.bytes());
-            next.file().write(0, new SegmentHeader(identity, number, next.bytes()).encode());
+            var header = new SegmentHeader(identity, number, next.bytes(), next.isReused());
+            var segment = new Segment(name, next.file(), header);
+            next.file().write(0, header.encode());
             append(segment, groups.encodeCheckpoint(ownEncoder, segments.oldest()));
             next.file().sync();
             disk.rename(next.name(), name);
             disk.syncDirectory();
             if (current != null) {
-                current.file.write(current.end, SegmentEndMarker.encode(identity, number));
+                current.file.write(
+                        current.end, SegmentEndMarker.encode(current.batchIdentity, number));
                 current.file.sync();
             }
             segments.add(segment);
@@ -281,6 +294,26 @@ public final class Journal implements AutoCloseable {
             throw failed(e);
         }
         deleteUnusedSegments();
+    }
+
+    /** Prefers a released segment's file, since the preallocated one would have to be replaced. */
+    private SpareSegment takeNextFile() throws IOException {
+        if (segments.hasSpare()) return segments.takeSpare();
+        SpareSegment next = spare != null ? spare : ownAllocator.prepare();
+        spare = null;
+        return next;
+    }
+
+    /**
+     * Sets how many files of released segments are kept for reuse, and deletes those above that
+     * number. The limit is 0 at first, because earlier releases cannot read a reused file.
+     */
+    void limitSpares(int count) throws IOException {
+        try {
+            segments.limitSpares(count, disk);
+        } catch (IOException e) {
+            throw failed(e);
+        }
     }
 
     /**
@@ -375,7 +408,7 @@ public final class Journal implements AutoCloseable {
         spare = prepared;
     }
 
-    /** Whether a prepared segment waits to be used. */
+    /** Whether a preallocated file waits to be used. */
     public boolean hasSpare() {
         return spare != null;
     }
@@ -383,6 +416,7 @@ public final class Journal implements AutoCloseable {
     /** Whether records of this size can be written without preparing a segment first. */
     public boolean hasSpaceFor(long recordsBytes) {
         return spare != null
+                || segments.hasSpare()
                 || fits(recordsBytes + JournalFormat.BATCH_OVERHEAD_BYTES + limits.reserveBytes());
     }
 

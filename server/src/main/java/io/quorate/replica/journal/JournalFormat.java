@@ -15,14 +15,23 @@ import java.util.zip.CRC32C;
  * The binary format of the journal (write-ahead log). All numbers are little-endian. {@code
  * docs/internals/storage.md} lists the fields.
  *
- * <p>A segment is a header, then batches aligned to eight bytes, then zeros. A batch is everything
- * that one fsync made durable: a header, records, padding to eight bytes, and a trailer. One
- * checksum covers the whole batch, because a batch is recovered and read back only as a whole.
+ * <p>A segment is a header, then batches aligned to eight bytes, then zeros, or in a reused file
+ * its old bytes. A batch is everything that one fsync made durable: a header, records, padding to
+ * eight bytes, and a trailer. One checksum covers the whole batch, because a batch is recovered and
+ * read back only as a whole.
  */
 final class JournalFormat {
 
-    /** The format version that this release writes, and the highest that it reads. */
-    static final int VERSION = 2;
+    /** The format version of a segment in a new file, which all releases read. */
+    static final int VERSION_NEW_FILE = 2;
+
+    /**
+     * The format version of a segment in a reused file, and the highest that this release reads.
+     */
+    static final int VERSION = 3;
+
+    /** The size of a page in the operating system's file cache. */
+    static final int PAGE_BYTES = 4 << 10;
 
     /** The magic number of a segment: "QUORATEJ" in the file. */
     static final long SEGMENT_MAGIC = 0x4A455441524F5551L;
@@ -45,8 +54,8 @@ final class JournalFormat {
     static final int BATCH_HEADER_BYTES = 40;
 
     /**
-     * The size of a batch's trailer, which holds the sum of the journal's id and the batch's
-     * sequence number. It identifies the batch even if the header is lost.
+     * The size of a batch's trailer, which holds the sum of the batch's identity and its sequence
+     * number. It identifies the batch even if the header is lost.
      */
     static final int BATCH_TRAILER_BYTES = 8;
 
@@ -176,12 +185,12 @@ final class JournalFormat {
         return Optional.of(Long.parseLong(name.replaceAll("[^0-9]", "")));
     }
 
-    /** The name of a segment while it is being prepared. */
+    /** The name of a file that waits to become a segment. */
     static String tempName(String what) {
         return what + TEMP_SUFFIX;
     }
 
-    /** Whether this is the name of a segment whose preparation was interrupted. */
+    /** Whether this is the name of a file that has not become a segment. */
     static boolean isTempName(String name) {
         return name.endsWith(TEMP_SUFFIX);
     }

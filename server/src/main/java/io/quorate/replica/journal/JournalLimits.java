@@ -28,4 +28,9 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
     int reserveBytes() {
         return Math.min(256 << 10, segmentBytes / 8);
     }
+
+    /** The page size to which writes are padded. Only the tiny segments of tests have less. */
+    int pageBytes() {
+        return Math.min(JournalFormat.PAGE_BYTES, segmentBytes / 32);
+    }
 }

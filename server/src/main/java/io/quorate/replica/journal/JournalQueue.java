@@ -1,5 +1,6 @@
 package io.quorate.replica.journal;
 
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -23,6 +24,9 @@ public final class JournalQueue {
 
     /** The limit on one fetch, by {@link Entry#bytes}; a single entry may be larger. */
     public static final int FETCH_BYTES_MAX = 1 << 20;
+
+    /** The most files kept for reuse. A flush of the store releases one or two segments. */
+    private static final int SPARES_MAX = 2;
 
     public sealed interface Request {
 
@@ -88,8 +92,13 @@ public final class JournalQueue {
     /**
      * Takes a preallocated segment if one is ready, and requests another if there is no spare.
      * Reports when the disk runs out of space or has space again.
+     *
+     * @param clusterVersion decides whether the files of released segments are kept for reuse. On a
+     *     full disk they are deleted in any case
      */
-    public void pollPreallocator() {
+    public void pollPreallocator(int clusterVersion) throws IOException {
+        boolean mayReuse = clusterVersion >= ClusterVersion.WITH_REUSED_SEGMENTS;
+        journal.limitSpares(mayReuse && !preallocator.isFailing() ? SPARES_MAX : 0);
         preallocator.take().ifPresent(this::offer);
         if (!journal.hasSpare() && !isSpareRequested) {
             isSpareRequested = true;

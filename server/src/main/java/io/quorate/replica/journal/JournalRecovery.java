@@ -48,15 +48,15 @@ final class JournalRecovery {
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> tempFiles = new ArrayList<>();
     private final List<String> holes = new ArrayList<>();
+    private final BatchReader reader = new BatchReader();
     private JournalIndex groups = new JournalIndex();
 
     private long identity;
-    private BatchReader reader;
     private long sequence;
     private int crc;
     private int lastBatchAt;
 
-    /** The end offset of the torn tail: the non-zero bytes after the last intact batch. */
+    /** The end offset of the torn tail: the bytes after the last intact batch to be zeroed. */
     private int tornTo;
 
     private JournalRecovery(Disk disk, ExpectedJournal expected) {
@@ -147,9 +147,9 @@ final class JournalRecovery {
             String name = entry.getValue();
             DiskFile file = disk.open(name);
             // Register the file with size 0 for now: the real size is in the header.
-            segments.add(new Segment(number, name, file, 0));
+            segments.add(new Segment(name, file, new SegmentHeader(0, number, 0, false)));
             SegmentHeader header = SegmentHeader.read(file, name, number);
-            segments.set(segments.size() - 1, new Segment(number, name, file, header.bytes()));
+            segments.set(segments.size() - 1, new Segment(name, file, header));
             if (segments.size() == 1) identity = header.identity();
             if (header.identity() != identity) {
                 throw JournalCorruptException.at(name, 0, "the segment belongs to another journal");
@@ -159,7 +159,6 @@ final class JournalRecovery {
                 throw JournalCorruptException.at(missing, 0, "the segment is missing");
             }
         }
-        reader = new BatchReader(identity);
     }
 
     /** Replays a segment's batches, and records a hole where batches are missing. */
@@ -193,8 +192,7 @@ final class JournalRecovery {
         if (isLater(from)) return from;
         int end = segment.bytes & ~7;
         for (int offset = notZero(from, end); offset < end; offset = notZero(offset + 8, end)) {
-            reader.moveWindow(offset, Integer.BYTES);
-            if (reader.window().getInt(reader.at(offset)) != JournalFormat.BATCH_MAGIC) continue;
+            if ((int) reader.word(offset) != JournalFormat.BATCH_MAGIC) continue;
             if (isLater(offset)) return offset;
         }
         return segment.bytes;
@@ -228,25 +226,28 @@ final class JournalRecovery {
     /**
      * Checks the bytes after the last intact batch. They may only be a torn write of the next
      * batch. A header or trailer of any other batch, or a segment end marker, means corruption.
+     *
+     * <p>The old bytes of a reused file lack the segment's batch identity, so they are ignored. In
+     * such a file, the torn tail ends with the last word that has the identity.
      */
     private void requireOnlyTornTail(Segment last) throws IOException, JournalCorruptException {
         tornTo = last.end;
         int end = last.bytes & ~7;
         for (int offset = notZero(last.end, end); offset < end; offset = notZero(offset + 8, end)) {
-            reader.moveWindow(offset, 8);
-            long word = reader.window().getLong(reader.at(offset));
-            tornTo = offset + 8;
+            long word = reader.word(offset);
             if ((int) word == JournalFormat.CLOSED_MAGIC) refuseClosed(last, offset);
             if ((int) word == JournalFormat.BATCH_MAGIC) refuseOtherHeader(last, offset);
-            long trailerOf = word - identity;
+            long trailerOf = word - last.batchIdentity;
+            if (!last.isReused || trailerOf == 0 || trailerOf == sequence + 1) tornTo = offset + 8;
             if (trailerOf > sequence + 1 && trailerOf - sequence <= last.bytes) {
                 throw laterBatchFound(last, trailerOf, offset);
             }
         }
     }
 
-    /** The offset of the first non-zero 8-byte word, or {@code end}. Segments are mostly zeros. */
+    /** The offset of the first non-zero 8-byte word, or {@code end}. New files are mostly zeros. */
     private int notZero(int from, int end) throws IOException {
+        if (from < end && reader.word(from) != 0) return from;
         for (int offset = from; offset < end; offset += ZEROS.capacity()) {
             int length = Math.min(ZEROS.capacity(), end - offset);
             reader.moveWindow(offset, length);
@@ -264,9 +265,10 @@ final class JournalRecovery {
         reader.moveWindow(offset, JournalFormat.BATCH_HEADER_BYTES);
         int at = reader.at(offset);
         ByteBuffer window = reader.window();
-        if (window.getLong(at + JournalFormat.BATCH_IDENTITY) != identity) return;
+        if (window.getLong(at + JournalFormat.BATCH_IDENTITY) != last.batchIdentity) return;
         long found = window.getLong(at + JournalFormat.BATCH_SEQUENCE);
-        if (offset == last.end && found == sequence + 1) return;
+        // In a reused file, a torn header may have its magic and sequence from an old header.
+        if (offset == last.end && (found == sequence + 1 || last.isReused)) return;
         throw laterBatchFound(last, found, offset);
     }
 
@@ -279,7 +281,7 @@ final class JournalRecovery {
     private void refuseClosed(Segment last, int offset)
             throws IOException, JournalCorruptException {
         reader.moveWindow(offset, Math.min(JournalFormat.CLOSED_BYTES, last.bytes - offset));
-        if (!SegmentEndMarker.isAt(reader.window(), reader.at(offset), identity)) return;
+        if (!SegmentEndMarker.isAt(reader.window(), reader.at(offset), last.batchIdentity)) return;
         String missing = JournalFormat.segmentName(last.number + 1);
         throw JournalCorruptException.at(
                 missing, 0, "the segment is missing: " + last.name + " says that it was written");

@@ -16,7 +16,7 @@ public record SegmentAllocator(Disk disk, int segmentBytes, String name) {
             DiskFile file = disk.create(name, segmentBytes);
             try {
                 file.sync();
-                return new SpareSegment(name, file, segmentBytes);
+                return new SpareSegment(name, file, segmentBytes, false);
             } catch (IOException e) {
                 file.close();
                 throw e;

@@ -21,7 +21,7 @@ final class SegmentEndMarker {
         return buffer.putInt(JournalFormat.CLOSED_CRC, crc(buffer, 0));
     }
 
-    /** Whether the buffer has a complete marker of this journal at a position. */
+    /** Whether the buffer has a complete marker with this identity at a position. */
     static boolean isAt(ByteBuffer buffer, int at, long identity) {
         return buffer.limit() - at >= JournalFormat.CLOSED_BYTES
                 && buffer.getInt(at) == JournalFormat.CLOSED_MAGIC

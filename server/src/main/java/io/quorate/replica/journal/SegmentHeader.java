@@ -5,13 +5,31 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/** A segment's header: its journal's identity, its position in the journal, and its file size. */
-record SegmentHeader(long identity, long number, int bytes) {
+/**
+ * A segment's header: its journal's identity, its position in the journal, its file size, and
+ * whether the file held another segment before.
+ */
+record SegmentHeader(long identity, long number, int bytes, boolean isReused) {
+
+    /**
+     * 2^64 divided by the golden ratio. Its multiples lie far apart, so adding a sequence number to
+     * one segment's batch identity never gives a trailer of another segment.
+     */
+    private static final long IDENTITY_STEP = 0x9E3779B97F4A7C15L;
+
+    /**
+     * The identity in this segment's batches and end marker. Each reuse of a file has its own, so
+     * that nothing from the file's earlier uses can pass for a part of this segment.
+     */
+    long batchIdentity() {
+        return isReused ? identity + number * IDENTITY_STEP : identity;
+    }
 
     ByteBuffer encode() {
         ByteBuffer buffer = buffer();
         buffer.putLong(0, JournalFormat.SEGMENT_MAGIC);
-        buffer.putInt(JournalFormat.SEGMENT_VERSION, JournalFormat.VERSION);
+        int version = isReused ? JournalFormat.VERSION : JournalFormat.VERSION_NEW_FILE;
+        buffer.putInt(JournalFormat.SEGMENT_VERSION, version);
         buffer.putLong(JournalFormat.SEGMENT_IDENTITY, identity);
         buffer.putLong(JournalFormat.SEGMENT_NUMBER, number);
         buffer.putInt(JournalFormat.SEGMENT_BYTES, bytes);
@@ -43,7 +61,8 @@ record SegmentHeader(long identity, long number, int bytes) {
                 new SegmentHeader(
                         buffer.getLong(JournalFormat.SEGMENT_IDENTITY),
                         buffer.getLong(JournalFormat.SEGMENT_NUMBER),
-                        buffer.getInt(JournalFormat.SEGMENT_BYTES));
+                        buffer.getInt(JournalFormat.SEGMENT_BYTES),
+                        version > JournalFormat.VERSION_NEW_FILE);
         if (version < 1) throw JournalCorruptException.at(name, 8, "format version " + version);
         if (header.number != number) {
             throw JournalCorruptException.at(name, 0, "the file holds segment " + header.number);

@@ -10,13 +10,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The open segments of a journal, oldest first. All but the last are full. */
+/**
+ * The open segments of a journal, oldest first. All but the last are full. The files of a few
+ * released segments are kept as spares, because overwriting one saves filling a new file with
+ * zeros.
+ */
 final class Segments {
 
     private final ArrayDeque<Segment> open;
+    private final ArrayDeque<SpareSegment> spares = new ArrayDeque<>();
+    private final int segmentBytes;
+    private int sparesMax;
 
-    Segments(List<Segment> found) {
+    Segments(List<Segment> found, int segmentBytes) {
         this.open = new ArrayDeque<>(found);
+        this.segmentBytes = segmentBytes;
     }
 
     void add(Segment next) {
@@ -38,15 +46,41 @@ final class Segments {
 
     /**
      * Deletes the segments below a number, oldest first and each durably. In any other order, a
-     * crash could keep old entries but lose the later record that truncated them.
+     * crash could keep old entries but lose the later record that truncated them. A file that stays
+     * as a spare gets a temporary name, so a restart deletes it.
      */
     void deleteBefore(long number, Disk disk) throws IOException {
         while (oldest() < number) {
             Segment gone = open.removeFirst();
-            gone.file.close();
-            disk.delete(gone.name);
+            if (spares.size() < sparesMax && gone.bytes == segmentBytes) {
+                String name = JournalFormat.tempName("spare-" + gone.number);
+                spares.add(new SpareSegment(name, gone.file, gone.bytes, true));
+                disk.rename(gone.name, name);
+            } else {
+                gone.file.close();
+                disk.delete(gone.name);
+            }
             disk.syncDirectory();
         }
+    }
+
+    /** Sets how many files of released segments are kept, and deletes those above that number. */
+    void limitSpares(int count, Disk disk) throws IOException {
+        sparesMax = count;
+        while (spares.size() > count) {
+            SpareSegment gone = spares.remove();
+            gone.file().close();
+            disk.delete(gone.name());
+            disk.syncDirectory();
+        }
+    }
+
+    boolean hasSpare() {
+        return !spares.isEmpty();
+    }
+
+    SpareSegment takeSpare() {
+        return spares.remove();
     }
 
     /** For each group, the log entries that prevent the deletion of full journal segments. */
@@ -78,5 +112,6 @@ final class Segments {
 
     void close() throws IOException {
         for (Segment segment : open) segment.file.close();
+        for (SpareSegment spare : spares) spare.file().close();
     }
 }

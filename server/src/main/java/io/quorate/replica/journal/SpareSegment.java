@@ -1,4 +1,7 @@
 package io.quorate.replica.journal;
 
-/** A preallocated file that can become the next segment: all zero, allocated and durable. */
-public record SpareSegment(String name, DiskFile file, int bytes) {}
+/**
+ * An allocated and durable file that can become the next segment. A new file is all zeros, and a
+ * reused one still holds a released segment.
+ */
+public record SpareSegment(String name, DiskFile file, int bytes, boolean isReused) {}

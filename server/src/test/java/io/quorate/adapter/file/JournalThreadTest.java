@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -274,6 +276,28 @@ class JournalThreadTest {
             ears.until(new Told.Fetched(G1, 1, List.of()));
         }
         assertEquals(SMALL.segmentBytes(), journal.bytes());
+    }
+
+    @Test
+    void releasedFilesAreReusedOnceTheClusterHasTheVersion() throws Exception {
+        try (var thread = thread(FileDisk.open(directory))) {
+            thread.follow(ClusterVersion.WITH_REUSED_SEGMENTS);
+            for (int i = 1; i <= 5_000; i++) to(thread).submit(new Request.Persist(G1, persist(i)));
+            ears.until(new Told.Persisted(G1, 5_000));
+            to(thread).submit(new Request.Release(G1, 5_000));
+            for (int i = 5_001; i <= 7_000; i++)
+                to(thread).submit(new Request.Persist(G1, persist(i)));
+            ears.until(new Told.Persisted(G1, 7_000));
+        }
+        FileDisk disk = FileDisk.open(directory);
+        try (Journal journal = Journal.open(disk, SMALL)) {
+            assertEquals(2_000, journal.recovered(G1, new LogId(1, 5_000)).tail().size());
+        }
+        List<Integer> formats = new ArrayList<>();
+        for (Disk.Name file : disk.list()) {
+            formats.add((int) Files.readAllBytes(directory.resolve(file.name()))[8]);
+        }
+        assertTrue(formats.contains(3), "the segments' format versions: " + formats);
     }
 
     @Test

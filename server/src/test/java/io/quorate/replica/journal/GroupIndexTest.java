@@ -10,7 +10,10 @@ import java.util.Optional;
 class GroupIndexTest {
 
     private final Segment segment =
-            new Segment(1, "segment", new MemoryDisk(1).create("segment", 0), 64 << 20);
+            new Segment(
+                    "segment",
+                    new MemoryDisk(1).create("segment", 0),
+                    new SegmentHeader(0, 1, 64 << 20, false));
     private final GroupIndex log = new GroupIndex(Optional.empty());
 
     GroupIndexTest() throws Exception {}

@@ -15,6 +15,8 @@ import io.quorate.core.engine.RecoveredState;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,8 +29,10 @@ import java.util.zip.CRC32C;
 /**
  * A journal of one entry a batch over several segments, and every kind of corruption of it.
  * Recovery finds all entries, or all but a torn tail, or those before a hole that it reports.
- * Otherwise it refuses the journal and changes nothing.
+ * Otherwise it refuses the journal and changes nothing. All tests run on new and on reused files.
  */
+@ParameterizedClass(name = "reused files: {0}")
+@ValueSource(booleans = {false, true})
 class JournalCorruptionTest {
 
     private static final GroupId G1 = new GroupId(1);
@@ -36,21 +40,34 @@ class JournalCorruptionTest {
     private static final int ENTRIES = 120;
     private static final long SEED = Long.getLong("quorate.seed", 7);
 
+    private final boolean isReused;
     private MemoryDisk disk;
     private List<String> names;
     private List<Integer> batches;
     private int end;
 
+    JournalCorruptionTest(boolean isReused) {
+        this.isReused = isReused;
+    }
+
     @BeforeEach
     void writesAJournal() throws Exception {
-        disk = new MemoryDisk(SEED);
-        try (Journal journal = Journal.open(disk, SMALL)) {
-            for (int i = 1; i <= ENTRIES; i++) write(journal, i);
-        }
+        disk = written(SEED);
         names = disk.list().stream().map(Disk.Name::name).toList();
         assertTrue(names.size() >= 5, names::toString);
+        for (String name : names) assertEquals(isReused, ReusedSegments.isReused(disk, name), name);
         batches = batchesOf(last());
         assertTrue(batches.size() >= 4, "batches of the last segment: " + batches);
+    }
+
+    private MemoryDisk written(long seed) throws Exception {
+        var written = new MemoryDisk(seed);
+        try (Journal journal = Journal.open(written, SMALL)) {
+            if (isReused) ReusedSegments.prepare(journal, 8, 50);
+            for (int i = 1; i <= ENTRIES; i++) write(journal, i);
+            journal.limitSpares(0);
+        }
+        return written;
     }
 
     @Test
@@ -122,7 +139,8 @@ class JournalCorruptionTest {
 
     @Test
     void aFileThatIsNotTheSegmentOfItsNameIsRefused() throws Exception {
-        String next = JournalFormat.segmentName(names.size() + 1);
+        String next =
+                JournalFormat.segmentName(JournalFormat.segmentNumber(last()).orElseThrow() + 1);
         var foreign = disk.copy(1);
         foreign.rawBytes(names.getFirst())[0] ^= 1;
         assertEquals(REFUSED, entriesFound(foreign), "a wrong magic");
@@ -148,10 +166,7 @@ class JournalCorruptionTest {
 
     @Test
     void anotherJournalsSegmentIsRefused() throws Exception {
-        var other = new MemoryDisk(SEED + 1);
-        try (Journal journal = Journal.open(other, SMALL)) {
-            for (int i = 1; i <= ENTRIES; i++) write(journal, i);
-        }
+        MemoryDisk other = written(SEED + 1);
         for (String name : names) {
             var mixed = disk.copy(1);
             mixed.put(name, other.rawBytes(name));
@@ -232,7 +247,7 @@ class JournalCorruptionTest {
             Arrays.fill(damaged.rawBytes(last()), torn, end, (byte) 0);
             if (Arrays.equals(whole, damaged.rawBytes(last()))) continue;
             assertEquals(ENTRIES - 1, entriesFound(damaged), "torn at " + torn);
-            assertTrue(isZeroFrom(damaged, batches.getLast()), "torn at " + torn);
+            assertTrue(isErasedFrom(damaged, batches.getLast()), "torn at " + torn);
             try (Journal journal = Journal.open(damaged, SMALL)) {
                 write(journal, ENTRIES);
             }
@@ -350,10 +365,19 @@ class JournalCorruptionTest {
         return ByteBuffer.wrap(disk.rawBytes(name)).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private boolean isZeroFrom(MemoryDisk on, int from) throws Exception {
+    /** A new file must have only zeros, and a reused one no header of its present segment. */
+    private boolean isErasedFrom(MemoryDisk on, int from) throws Exception {
         byte[] bytes = on.rawBytes(last());
+        if (isReused) {
+            ByteBuffer words = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+            return identityAt(words, from) != identityAt(words, batches.getFirst());
+        }
         for (int i = from; i < bytes.length; i++) if (bytes[i] != 0) return false;
         return true;
+    }
+
+    private static long identityAt(ByteBuffer bytes, int batch) {
+        return bytes.getLong(batch + JournalFormat.BATCH_IDENTITY);
     }
 
     /** Where a segment's batches begin; the last of them ends at {@link #end}. */
@@ -361,7 +385,8 @@ class JournalCorruptionTest {
         ByteBuffer bytes = header(name);
         List<Integer> starts = new ArrayList<>();
         int at = JournalFormat.SEGMENT_HEADER_BYTES;
-        while (bytes.getInt(at) == JournalFormat.BATCH_MAGIC) {
+        long identity = identityAt(bytes, at);
+        while (bytes.getInt(at) == JournalFormat.BATCH_MAGIC && identityAt(bytes, at) == identity) {
             starts.add(at);
             int length = bytes.getInt(at + JournalFormat.BATCH_LENGTH);
             at += JournalFormat.batchBytes(JournalFormat.BATCH_HEADER_BYTES + length);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -34,6 +35,7 @@ class JournalQueueTest {
     private final List<String> told = new ArrayList<>();
     private final Map<GroupId, SegmentBacklog> backlogs = new TreeMap<>();
     private final JournalQueue work;
+    private int clusterVersion = ClusterVersion.WITH_REUSED_SEGMENTS;
 
     JournalQueueTest() throws Exception {
         journal = Journal.open(disk, SMALL);
@@ -170,22 +172,22 @@ class JournalQueueTest {
 
     @Test
     void oneSegmentIsRequestedAtATime() throws Exception {
-        work.pollPreallocator();
-        work.pollPreallocator();
+        work.pollPreallocator(clusterVersion);
+        work.pollPreallocator(clusterVersion);
         assertEquals(1, ahead.wanted);
         ahead.prepare();
-        work.pollPreallocator();
-        work.pollPreallocator();
+        work.pollPreallocator(clusterVersion);
+        work.pollPreallocator(clusterVersion);
         assertEquals(1, ahead.wanted, "it has one");
     }
 
     /** Without space what waits is staged again later, fetches and releases go on meanwhile. */
     @Test
     void onAFullDiskABatchWaitsAndIsStagedAgain() throws Exception {
-        work.pollPreallocator();
+        work.pollPreallocator(clusterVersion);
         disk.capacity(0);
         ahead.isFailing = true;
-        work.pollPreallocator();
+        work.pollPreallocator(clusterVersion);
         assertEquals(List.of("no room"), told);
         int written = fillTheSegment();
         told.clear();
@@ -197,7 +199,7 @@ class JournalQueueTest {
         disk.capacity(Long.MAX_VALUE);
         ahead.isFailing = false;
         ahead.prepare();
-        work.pollPreallocator();
+        work.pollPreallocator(clusterVersion);
         assertTrue(work.stage().isPresent());
         work.sync();
         assertEquals(List.of(G1 + " fetched 9: 1", "room", G1 + " durable to " + written), told);
@@ -225,10 +227,61 @@ class JournalQueueTest {
         assertEquals(SMALL.segmentBytes(), journal.bytes());
     }
 
+    @Test
+    void noFileIsReusedWhileAMemberMayGoBackToItsOldRelease() throws Exception {
+        clusterVersion = ClusterVersion.WITH_SITES;
+        writeAndReleaseUpToSegment(4);
+        assertEquals(List.of(), spares());
+        assertEquals(2, disk.rawBytes(JournalFormat.segmentName(4))[JournalFormat.SEGMENT_VERSION]);
+    }
+
+    @Test
+    void aSteadyWriterNeedsNoNewFiles() throws Exception {
+        writeAndReleaseUpToSegment(3);
+        work.pollPreallocator(clusterVersion);
+        int wanted = ahead.wanted;
+        writeAndReleaseUpToSegment(10);
+        assertEquals(wanted, ahead.wanted);
+        assertTrue(ReusedSegments.isLastReused(disk));
+    }
+
+    @Test
+    void twoSparesAreKeptAndAFullDiskGetsTheirSpaceBack() throws Exception {
+        work.take(persist(G2, 1, 1, 10));
+        writeAndReleaseUpToSegment(5);
+        work.take(new Request.Release(G2, 1));
+        assertEquals(List.of("spare-1.tmp", "spare-2.tmp"), spares());
+        ahead.isFailing = true;
+        work.pollPreallocator(clusterVersion);
+        assertEquals(SMALL.segmentBytes(), disk.bytes());
+        writeAndReleaseUpToSegment(6);
+        assertEquals(List.of(), spares());
+        ahead.isFailing = false;
+        writeAndReleaseUpToSegment(7);
+        assertEquals(List.of("spare-6.tmp"), spares());
+    }
+
+    @Test
+    void aBatchDoesNotWaitForANewFileIfASpareIsThere() throws Exception {
+        writeAndReleaseUpToSegment(2);
+        assertFalse(journal.hasSpare());
+        for (long i = journal.lastIndex(G1) + 1; journal.currentSegment() == 2; i++) {
+            work.take(persist(G1, i, i, 1_000));
+            assertTrue(work.stage().isPresent());
+        }
+    }
+
+    private List<String> spares() {
+        return disk.list().stream()
+                .map(Disk.Name::name)
+                .filter(name -> name.startsWith("spare"))
+                .toList();
+    }
+
     private void writeAndReleaseUpToSegment(int number) throws Exception {
-        for (int i = 1; journal.currentSegment() < number; i++) {
+        for (long i = journal.lastIndex(G1) + 1; journal.currentSegment() < number; i++) {
             if (!journal.hasSpare()) ahead.prepare();
-            work.pollPreallocator();
+            work.pollPreallocator(clusterVersion);
             work.take(persist(G1, i, i, 1_000));
             while (work.stage().isPresent()) {
                 work.sync();

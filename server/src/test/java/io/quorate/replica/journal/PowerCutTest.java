@@ -11,15 +11,20 @@ import io.quorate.replica.journal.MemoryDisk.Surviving;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
 /**
  * The power goes at every operation of a workload, and again at every operation of the recovery; of
  * what was not synced all, nothing, some sectors or a torn write is kept. Nothing that was
- * acknowledged may be lost, nothing that was truncated may come back.
+ * acknowledged may be lost, nothing that was truncated may come back. With spares, the journal
+ * reuses its files.
  */
 @Tag("slow")
+@ParameterizedClass(name = "{0} spares")
+@ValueSource(ints = {0, 2})
 class PowerCutTest {
 
     private static final JournalLimits SMALL = new JournalLimits(8 << 10, 2 << 10);
@@ -28,6 +33,11 @@ class PowerCutTest {
     private static final int STEPS = 300;
 
     private final JournalWorkload workload = new JournalWorkload(SEED, STEPS);
+    private final int spares;
+
+    PowerCutTest(int spares) {
+        this.spares = spares;
+    }
 
     @Test
     void losesNothingThatWasAcknowledgedAndBringsNothingBack() throws Exception {
@@ -74,6 +84,10 @@ class PowerCutTest {
     private long operationsOfAllSteps() throws Exception {
         var disk = new MemoryDisk(0);
         assertEquals(STEPS, runUntilPowerIsCut(disk, Long.MAX_VALUE));
+        boolean hasReused = false;
+        for (String name : ReusedSegments.names(disk))
+            hasReused |= ReusedSegments.isReused(disk, name);
+        assertEquals(spares > 0, hasReused);
         return disk.operations();
     }
 
@@ -82,6 +96,7 @@ class PowerCutTest {
         disk.cutPowerAt(operation);
         int done = 0;
         try (Journal journal = Journal.open(disk, SMALL)) {
+            journal.limitSpares(spares);
             for (; done < workload.length(); done++) {
                 JournalWorkload.take(journal, workload.step(done));
             }
@@ -160,6 +175,7 @@ class PowerCutTest {
     private void goOn(MemoryDisk disk, int done, String replay) throws Exception {
         int to = Math.min(done + 30, workload.length());
         try (Journal journal = Journal.open(disk, SMALL)) {
+            journal.limitSpares(spares);
             for (int i = done; i < to; i++) JournalWorkload.take(journal, workload.step(i));
             check(journal, to, replay);
         }

@@ -46,6 +46,9 @@ public final class SimulatedJournal implements JournalPort, JournalResponses {
         /** The journal goes on in another segment. */
         void rolled();
 
+        /** The cluster's version, as far as this node has applied it. */
+        int clusterVersion();
+
         long wakeNanos();
 
         long forceNanos();
@@ -108,7 +111,7 @@ public final class SimulatedJournal implements JournalPort, JournalResponses {
     private void turn() throws IOException {
         isWoken = false;
         for (Request next = arrivals.poll(); next != null; next = arrivals.poll()) work.take(next);
-        work.pollPreallocator();
+        work.pollPreallocator(host.clusterVersion());
         long segmentsBytes = journal.bytes();
         boolean isStaged = work.stage().isPresent();
         if (journal.bytes() > segmentsBytes) host.rolled();

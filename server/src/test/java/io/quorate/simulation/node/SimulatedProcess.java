@@ -11,6 +11,7 @@ import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.journal.MemoryDisk;
+import io.quorate.replica.journal.ReusedSegments;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.replica.standby.PromotionRequest;
@@ -73,6 +74,8 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
         durability = residents.watched(actor);
         hosting = new SimulatedGroupHost(this, groups, residents);
         hosting.begin(journal);
+        if (ReusedSegments.isLastReused(host.storage().disk()))
+            world.hit(Situation.REUSED_SEGMENT_RECOVERED);
         Members members = hosting.find(GroupId.FIRST).orElseThrow().recovered().members();
         entrance = new SimulatedHandshake(host, world, members);
     }
@@ -239,6 +242,11 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
     @Override
     public void rolled() {
         world.hit(Situation.JOURNAL_ROLLED);
+    }
+
+    @Override
+    public int clusterVersion() {
+        return hosting.find(GroupId.FIRST).orElseThrow().state().clusterVersion();
     }
 
     @Override
