@@ -87,7 +87,7 @@ final class EtcdCall {
     private final CallMeter meter;
 
     /** The inner calls in flight, in no order. A hash set would cost a get 2 percent more. */
-    private final List<Exchange<?, ?>> open = new ArrayList<>(1);
+    private final List<InnerCall<?, ?>> open = new ArrayList<>(1);
 
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
@@ -154,9 +154,9 @@ final class EtcdCall {
         hasEnded = true;
         onEnd.run();
         while (!open.isEmpty()) {
-            Exchange<?, ?> exchange = open.getLast();
-            exchange.cancel();
-            exchange.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
+            InnerCall<?, ?> inner = open.getLast();
+            inner.cancel();
+            inner.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
         }
     }
 
@@ -176,7 +176,7 @@ final class EtcdCall {
     }
 
     /** One in-process call of Quorate's API, made on behalf of this etcd call. */
-    final class Exchange<Q, A> implements LocalCall.Caller<A> {
+    final class InnerCall<Q, A> implements LocalCall.Caller<A> {
 
         private final LocalCall.Caller<A> caller;
         private final LocalCall<Q, A> call;
@@ -184,7 +184,7 @@ final class EtcdCall {
         /** This call's index in {@link #open}; -1 before it starts and after it ends. */
         private int index = -1;
 
-        private Exchange(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
+        private InnerCall(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
             this.caller = caller;
             this.call = new LocalCall<>(node.loop(), its, connection, method, List.of(), this);
         }
@@ -210,7 +210,7 @@ final class EtcdCall {
         }
 
         private void removeFromOpen() {
-            Exchange<?, ?> last = open.getLast();
+            InnerCall<?, ?> last = open.getLast();
             open.set(index, last);
             last.index = index;
             open.removeLast();
@@ -238,11 +238,11 @@ final class EtcdCall {
         }
     }
 
-    <Q, A> Exchange<Q, A> exchange(
+    <Q, A> InnerCall<Q, A> innerCall(
             MethodDescriptor<Q, A> method,
             UnaryOperator<Context> more,
             LocalCall.Caller<A> caller) {
-        return new Exchange<>(method, more.apply(context), caller);
+        return new InnerCall<>(method, more.apply(context), caller);
     }
 
     /** Makes a unary call, and retries after a transient failure where that is safe. */
@@ -278,7 +278,7 @@ final class EtcdCall {
         private final Predicate<A> goesOn;
         private final CompletableFuture<A> result = new CompletableFuture<>();
         private final long startNanos = System.nanoTime();
-        private Optional<Exchange<Q, A>> current = Optional.empty();
+        private Optional<InnerCall<Q, A>> current = Optional.empty();
         private Optional<Future<?>> timer = Optional.empty();
         private Optional<A> last = Optional.empty();
 
@@ -289,7 +289,7 @@ final class EtcdCall {
         }
 
         void next() {
-            current = Optional.of(exchange(method, UnaryOperator.identity(), this));
+            current = Optional.of(innerCall(method, UnaryOperator.identity(), this));
             timer =
                     timeoutMillis()
                             .map(

@@ -256,7 +256,7 @@ final class EtcdLocks {
             EtcdElection.LeaderRequest request,
             ServerCallStreamObserver<EtcdElection.LeaderResponse> responses) {
         var observer =
-                call.exchange(
+                call.innerCall(
                         ElectionsGrpc.getObserveMethod(),
                         UnaryOperator.identity(),
                         new LocalCall.Caller<>() {

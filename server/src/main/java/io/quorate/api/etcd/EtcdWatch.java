@@ -45,7 +45,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private final long id;
     private final Etcd.WatchCreateRequest request;
     private final long createdAt;
-    private final EtcdCall.Exchange<WatchRequest, WatchResponse> exchange;
+    private final EtcdCall.InnerCall<WatchRequest, WatchResponse> inner;
 
     /** The buffered events of a revision that has not fully arrived. */
     private final List<Mvcc.Event> held = new ArrayList<>();
@@ -69,8 +69,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         this.request = request;
         this.createdAt = node.revision();
         Consumer<Runnable> opened = trigger -> requestProgress = trigger;
-        this.exchange =
-                call.exchange(
+        this.inner =
+                call.innerCall(
                         WatchGrpc.getWatchMethod(),
                         context ->
                                 context.withValues(
@@ -96,7 +96,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         if (leavesOut(Etcd.WatchCreateRequest.FilterType.NOPUT))
             watch.addFilters(WatchFilter.NO_PUT);
         else if (leavesOutDeletes()) watch.addFilters(WatchFilter.NO_DELETE);
-        exchange.start(watch.build());
+        inner.start(watch.build());
     }
 
     /** Whether the watch's start revision is above this member's current revision plus 1. */
@@ -132,11 +132,11 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     void ready() {
-        exchange.ready();
+        inner.ready();
     }
 
     void cancel() {
-        exchange.cancel();
+        inner.cancel();
         partial.release(this);
         held.clear();
     }
