@@ -1,10 +1,17 @@
 package io.quorate.adapter.rocks;
 
+import static java.util.Comparator.comparingInt;
+import static java.util.Comparator.naturalOrder;
+
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The blob files that hold the large values of one store. The column family's SST files are only an
@@ -31,7 +38,30 @@ record BlobFiles(RocksDB db, ColumnFamilyHandle family) {
         return db.getLongProperty(family, "rocksdb.live-blob-file-garbage-size");
     }
 
-    long count() throws RocksDBException {
+    /** A rough size of the average value. It is too high after many deletes. */
+    long bytesPerValue() throws RocksDBException {
+        return bytes() / Math.max(1, db.getLongProperty(family, "rocksdb.estimate-num-keys"));
+    }
+
+    /** The sizes of the oldest files: a quarter of all, within a limit, but at least one. */
+    List<Long> oldestSizes(long bytesMax) throws RocksDBException {
+        List<String> names =
+                db.getLiveFiles(false).files.stream()
+                        .filter(name -> name.endsWith(".blob"))
+                        .sorted(comparingInt(String::length).thenComparing(naturalOrder()))
+                        .toList();
+        List<Long> sizes = new ArrayList<>();
+        long bytes = 0;
+        for (String name : names) {
+            long size = new File(db.getName(), name).length();
+            bytes += size;
+            if (!sizes.isEmpty() && (bytes > bytesMax || sizes.size() >= names.size() / 4)) break;
+            sizes.add(size);
+        }
+        return sizes;
+    }
+
+    private long count() throws RocksDBException {
         return db.getLongProperty(family, "rocksdb.num-blob-files");
     }
 

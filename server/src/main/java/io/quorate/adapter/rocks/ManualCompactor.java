@@ -1,7 +1,5 @@
 package io.quorate.adapter.rocks;
 
-import static io.quorate.adapter.rocks.BlobFiles.FILE_BYTES_MAX;
-
 import io.quorate.core.store.ColumnFamily;
 
 import org.rocksdb.ColumnFamilyHandle;
@@ -15,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -66,6 +65,9 @@ final class ManualCompactor implements AutoCloseable {
                     .setBottommostLevelCompaction(
                             CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
 
+    /** How many large values were deleted since the last pass over their family began. */
+    private final AtomicLong deletedValues = new AtomicLong();
+
     private volatile boolean mayHaveSmallFiles = true;
 
     ManualCompactor(RocksDB db) {
@@ -88,6 +90,7 @@ final class ManualCompactor implements AutoCloseable {
      */
     boolean isDueAfter(RocksBatch batch) {
         boolean isNew = false;
+        if (batch.deletedValues() > 0) deletedValues.addAndGet(batch.deletedValues());
         for (FamilyPasses of : families) {
             boolean deletes = batch.deletesIn(of.family);
             boolean mayOverwrite = batch.putsIn(of.family) && !of.isAppendOnly();
@@ -167,6 +170,8 @@ final class ManualCompactor implements AutoCloseable {
         FamilyPasses(ColumnFamily family, ColumnFamilyHandle handle) {
             this.family = family;
             this.handle = handle;
+            // The values that were deleted before a restart are not counted.
+            this.hasGarbage = family == ColumnFamily.VALUES;
             this.scan = new GarbageScan(db, handle, ManualCompactor.this::isShortOfSpace);
         }
 
@@ -175,12 +180,17 @@ final class ManualCompactor implements AutoCloseable {
             return family == ColumnFamily.CHANGES || family == ColumnFamily.VALUES;
         }
 
-        boolean isDue() {
+        boolean isDue() throws RocksDBException {
             if (isRunning || !isRequested) return isRunning;
             long now = System.nanoTime();
             if (isWritten) throttle.overwritten(now);
             isWritten = false;
             if (isShortOfSpace()) return hasDeletes || throttle.allowsPass(now);
+            // A pass over VALUES flushes the whole store, so a few deletes wait for more.
+            if (family == ColumnFamily.VALUES && hasDeletes && !hasGarbage) {
+                long garbage = deletedValues.get() * new BlobFiles(db, handle).bytesPerValue();
+                if (garbage < GarbageScan.GARBAGE_BYTES_MIN) return throttle.allowsRarePass(now);
+            }
             return hasDeletes || hasGarbage
                     ? throttle.allowsPass(now)
                     : throttle.allowsPassForOverwrites(now);
@@ -218,6 +228,7 @@ final class ManualCompactor implements AutoCloseable {
 
         /** Compacts the index of the blob files, so that RocksDB counts their garbage. */
         private boolean compactIndex() throws RocksDBException {
+            deletedValues.set(0);
             return rewrite(
                     scan.storedBytes(GarbageScan.FIRST, GarbageScan.END),
                     () -> db.compactRange(handle, null, null, options));
@@ -231,13 +242,11 @@ final class ManualCompactor implements AutoCloseable {
             var blobs = new BlobFiles(db, handle);
             if (!scan.isWorthFreeing(blobs.garbageBytes(), blobs.bytes()) && !blobs.areTooMany())
                 return false;
-            long liveBytes = blobs.bytes() - blobs.garbageBytes();
-            long bytesMax = Math.min(STEP_BYTES_MAX, freeBytes() / 2);
-            long filesMax = liveBytes < bytesMax ? Long.MAX_VALUE : bytesMax / FILE_BYTES_MAX;
-            long files = Math.max(1, Math.min(blobs.count() / 4, filesMax));
+            List<Long> oldest = blobs.oldestSizes(Math.min(STEP_BYTES_MAX, freeBytes() / 2));
+            long bytes = oldest.stream().mapToLong(Long::longValue).sum();
             return rewrite(
-                    Math.min(liveBytes, files * FILE_BYTES_MAX),
-                    () -> blobs.collect(files, options));
+                    Math.min(bytes, blobs.bytes() - blobs.garbageBytes()),
+                    () -> blobs.collect(oldest.size(), options));
         }
 
         /**

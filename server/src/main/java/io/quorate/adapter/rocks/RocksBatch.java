@@ -42,6 +42,7 @@ final class RocksBatch implements StoreBatch {
     private byte[] buffer = NO_BUFFER;
     private int at = HEADER_BYTES;
     private int count;
+    private int deletedValues;
     private final Set<ColumnFamily> putFamilies = EnumSet.noneOf(ColumnFamily.class);
     private final Set<ColumnFamily> deleteFamilies = EnumSet.noneOf(ColumnFamily.class);
 
@@ -73,6 +74,7 @@ final class RocksBatch implements StoreBatch {
     public void delete(ColumnFamily family, Bytes key) {
         ensureCapacity((long) RECORD_BYTES_MAX + key.size());
         begin(FAMILY_DELETION, family);
+        if (family == ColumnFamily.VALUES) deletedValues++;
         writeSize(key.size());
         write(key);
     }
@@ -93,6 +95,7 @@ final class RocksBatch implements StoreBatch {
         buffer = NO_BUFFER;
         at = HEADER_BYTES;
         count = 0;
+        deletedValues = 0;
         putFamilies.clear();
         deleteFamilies.clear();
     }
@@ -103,6 +106,10 @@ final class RocksBatch implements StoreBatch {
 
     boolean deletesIn(ColumnFamily family) {
         return deleteFamilies.contains(family);
+    }
+
+    int deletedValues() {
+        return deletedValues;
     }
 
     byte[] serialized() {

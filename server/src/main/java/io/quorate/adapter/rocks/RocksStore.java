@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
@@ -54,6 +55,8 @@ public final class RocksStore implements Store {
     /** The smallest value that goes to a blob file. For smaller ones, reads would lose too much. */
     private static final int SEPARATE_BYTES_MIN = 2 << 10;
 
+    private static final long LOCK_POLL_NANOS = 10_000_000;
+
     private final RocksDB db;
     private final RocksTuning tuning;
 
@@ -63,8 +66,8 @@ public final class RocksStore implements Store {
     private final int[] familyIds = new int[ColumnFamily.values().length];
 
     /**
-     * Keeps a family from being added during a flush. That flush would leave out the new family,
-     * and could make stubs durable without their values.
+     * Keeps a family from being added during work that flushes. Such a flush would leave out the
+     * new family, and could make stubs durable without their values.
      */
     private final ReadWriteLock familyLock = new ReentrantReadWriteLock();
 
@@ -118,7 +121,8 @@ public final class RocksStore implements Store {
 
     /** Creates the family VALUES, and waits for the disk. If that fails, a later value retries. */
     void addValues() {
-        familyLock.writeLock().lock();
+        // Poll for the lock. A queued writer would hold up flushes until a long compaction ends.
+        while (!familyLock.writeLock().tryLock()) LockSupport.parkNanos(LOCK_POLL_NANOS);
         try {
             if (!has(ColumnFamily.VALUES) && !isStoppedForSpace()) attempt(this::createValues);
         } finally {
@@ -133,13 +137,17 @@ public final class RocksStore implements Store {
         add(db.createColumnFamily(family));
     }
 
-    private void flushAll(FlushOptions options) throws RocksDBException {
+    private void withFixedFamilies(Attempt flushing) throws RocksDBException {
         familyLock.readLock().lock();
         try {
-            db.flush(options, handles);
+            flushing.run();
         } finally {
             familyLock.readLock().unlock();
         }
+    }
+
+    private void flushAll(FlushOptions options) throws RocksDBException {
+        withFixedFamilies(() -> db.flush(options, handles));
     }
 
     @Override
@@ -266,7 +274,7 @@ public final class RocksStore implements Store {
         guard.acquire();
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             flushAll(flushOptions);
-            checkpoint.createCheckpoint(directory.toString());
+            withFixedFamilies(() -> checkpoint.createCheckpoint(directory.toString()));
             tuning.budget().flushed(this);
             checkFiles();
             return true;
@@ -378,17 +386,19 @@ public final class RocksStore implements Store {
 
     /** Does all {@link ManualCompactor manual compaction} that is possible now. */
     void compactNow() {
-        if (!isStoppedForSpace()) attempt(compactor::compactNow);
+        if (!isStoppedForSpace()) attempt(() -> withFixedFamilies(compactor::compactNow));
     }
 
     /** Runs one manual compaction step. The next write or flush reports any disk error. */
     ManualCompactor.Progress compactionStep() {
         if (!guard.tryAcquire()) return ManualCompactor.Progress.DONE;
+        familyLock.readLock().lock();
         try {
             return isStoppedForSpace() ? ManualCompactor.Progress.LATER : compactor.step();
         } catch (RocksDBException refused) {
             return ManualCompactor.Progress.LATER;
         } finally {
+            familyLock.readLock().unlock();
             guard.release();
         }
     }

@@ -21,6 +21,9 @@ final class ScanThrottle {
     /** After this long without a put, the throttle assumes that overwrites have stopped. */
     private static final long LULL_NANOS_MAX = 5_000_000_000L;
 
+    /** The pause before a pass that will probably free little. */
+    private static final long RARE_PAUSE_NANOS = 600_000_000_000L;
+
     private long workedNanos;
     private long endedNanos;
     private long overwrittenNanos;
@@ -48,6 +51,10 @@ final class ScanThrottle {
     /** Whether enough time has passed since the last scan to begin one for deleted rows. */
     boolean allowsPass(long nowNanos) {
         return hasPaused(nowNanos, PAUSE_FACTOR);
+    }
+
+    boolean allowsRarePass(long nowNanos) {
+        return nowNanos - endedNanos >= RARE_PAUSE_NANOS && allowsPass(nowNanos);
     }
 
     /** Whether enough time has passed since the last scan to begin one for overwritten rows. */

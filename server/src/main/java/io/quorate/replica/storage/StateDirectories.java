@@ -67,7 +67,8 @@ public final class StateDirectories implements AutoCloseable {
             if (!DigestCoverage.computeIfMissing(live)) {
                 throw new IOException("the store cannot take its digest: is the disk full?");
             }
-            kind.removeUnfinished(live);
+            // If the store refuses this, start anyway: the replay of the entry overwrites its rows.
+            var _ = kind.removeUnfinished(live);
             IncomingSnapshot.removeHashNames(disk.directory(StateNames.state(number)));
             var directories = new StateDirectories(disk, stores, kind, number, live);
             // A marker file names the live state directory. If the marker already exists, sync its
@@ -203,7 +204,8 @@ public final class StateDirectories implements AutoCloseable {
         finished = Optional.of(store);
         Optional<String> why =
                 stores.whyCorrupt(store).or(() -> kind.whyCorrupt(store, all.manifest()));
-        if (why.isEmpty()) kind.removeUnfinished(store);
+        if (why.isEmpty() && !kind.removeUnfinished(store))
+            why = Optional.of("this node could not write to it");
         // This marker file records the snapshot's index. It becomes durable when install() fsyncs
         // the directory.
         String marker = StateNames.installed(all.manifest().applied().index());

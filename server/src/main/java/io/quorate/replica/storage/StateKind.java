@@ -23,10 +23,9 @@ public enum StateKind {
             return KeyValueMachine.durableApplied(store);
         }
 
-        // A full disk may refuse the removal. Then the deletion's entry overwrites the rows.
         @Override
-        void removeUnfinished(Store store) {
-            var _ = UnfinishedDeletion.remove(store);
+        boolean removeUnfinished(Store store) {
+            return UnfinishedDeletion.remove(store);
         }
 
         @Override
@@ -84,8 +83,10 @@ public enum StateKind {
 
     abstract LogId durableApplied(Store store);
 
-    /** Removes what a half-applied log entry has left in a store that is about to be used. */
-    void removeUnfinished(Store store) {}
+    /** Removes what a half-applied log entry has left. False if the store refuses writes. */
+    boolean removeUnfinished(Store store) {
+        return true;
+    }
 
     abstract Summary summary(Store store);
 

@@ -12,6 +12,7 @@ import io.quorate.core.store.StoreStats;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 
 /** Large values in a real RocksDB: when their family appears, and how their space comes back. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class BlobFilesTest {
 
     private static final int VALUE_BYTES = 512 << 10;
@@ -136,6 +138,17 @@ final class BlobFilesTest {
         delete(i -> i < 5);
         store.compactNow();
         assertEquals(before.subList(1, before.size()), files(".blob"));
+    }
+
+    @Test
+    void theUsualPassesFreeDeletedValues() throws IOException {
+        fill();
+        store.compactNow();
+        delete(_ -> true);
+        while (!files(".blob").isEmpty()) {
+            if (store.compactionStep() != ManualCompactor.Progress.MORE)
+                LockSupport.parkNanos(10_000_000);
+        }
     }
 
     @Test

@@ -26,6 +26,12 @@ class ScanThrottleTest {
     }
 
     @Test
+    void aPassThatFreesLittleWaitsTenMinutes() {
+        assertFalse(throttle.allowsRarePass(599 * SECOND));
+        assertTrue(throttle.allowsRarePass(600 * SECOND));
+    }
+
+    @Test
     void aShortPassIsFollowedByFiveSeconds() {
         throttle.passBegins();
         throttle.worked(0, 1);
