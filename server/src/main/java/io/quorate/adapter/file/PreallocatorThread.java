@@ -66,6 +66,12 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
         return isFailing;
     }
 
+    @Override
+    public void recheck() {
+        isFailing = false;
+        LockSupport.unpark(thread);
+    }
+
     /** Counts a written batch toward the next free space check. For the journal thread. */
     void wrote(long bytes) {
         uncheckedBytes += bytes;

@@ -306,11 +306,12 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Sets how many files of released segments are kept for reuse, and deletes those above that
-     * number. The limit is 0 at first, because earlier releases cannot read a reused file.
+     * number. The limit is 0 at first, because earlier releases cannot read a reused file. Returns
+     * whether it deleted a file.
      */
-    void limitSpares(int count) throws IOException {
+    boolean limitSpares(int count) throws IOException {
         try {
-            segments.limitSpares(count, disk);
+            return segments.limitSpares(count, disk);
         } catch (IOException e) {
             throw failed(e);
         }

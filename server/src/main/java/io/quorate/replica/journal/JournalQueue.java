@@ -98,7 +98,9 @@ public final class JournalQueue {
      */
     public void pollPreallocator(int clusterVersion) throws IOException {
         boolean mayReuse = clusterVersion >= ClusterVersion.WITH_REUSED_SEGMENTS;
-        journal.limitSpares(mayReuse && !preallocator.isFailing() ? SPARES_MAX : 0);
+        boolean hasFreed =
+                journal.limitSpares(mayReuse && !preallocator.isFailing() ? SPARES_MAX : 0);
+        if (hasFreed) preallocator.recheck();
         preallocator.take().ifPresent(this::offer);
         if (!journal.hasSpare() && !isSpareRequested) {
             isSpareRequested = true;

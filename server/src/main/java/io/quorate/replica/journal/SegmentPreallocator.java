@@ -12,4 +12,7 @@ public interface SegmentPreallocator {
 
     /** Whether the last attempt to preallocate a segment failed. */
     boolean isFailing();
+
+    /** Called after space was freed. Forgets a failure, and tries again at once. */
+    default void recheck() {}
 }

@@ -64,8 +64,9 @@ final class Segments {
         }
     }
 
-    /** Sets how many files of released segments are kept, and deletes those above that number. */
-    void limitSpares(int count, Disk disk) throws IOException {
+    /** Sets how many files of released segments are kept. True if it had to delete some. */
+    boolean limitSpares(int count, Disk disk) throws IOException {
+        boolean hasTooMany = spares.size() > count;
         sparesMax = count;
         while (spares.size() > count) {
             SpareSegment gone = spares.remove();
@@ -73,6 +74,7 @@ final class Segments {
             disk.delete(gone.name());
             disk.syncDirectory();
         }
+        return hasTooMany;
     }
 
     boolean hasSpare() {

@@ -48,6 +48,7 @@ class JournalQueueTest {
         private int wanted;
         private Optional<SpareSegment> ready = Optional.empty();
         private boolean isFailing;
+        private boolean isFreedSpaceEnough;
 
         @Override
         public void request() {
@@ -64,6 +65,11 @@ class JournalQueueTest {
         @Override
         public boolean isFailing() {
             return isFailing;
+        }
+
+        @Override
+        public void recheck() {
+            if (isFreedSpaceEnough) isFailing = false;
         }
 
         void prepare() throws IOException {
@@ -259,6 +265,18 @@ class JournalQueueTest {
         ahead.isFailing = false;
         writeAndReleaseUpToSegment(7);
         assertEquals(List.of("spare-6.tmp"), spares());
+    }
+
+    @Test
+    void theDiskIsNotReportedFullIfDeletingTheSparesMakesRoom() throws Exception {
+        writeAndReleaseUpToSegment(2);
+        assertEquals(List.of("spare-1.tmp"), spares());
+        told.clear();
+        ahead.isFailing = true;
+        ahead.isFreedSpaceEnough = true;
+        work.pollPreallocator(clusterVersion);
+        assertEquals(List.of(), spares());
+        assertEquals(List.of(), told);
     }
 
     @Test
