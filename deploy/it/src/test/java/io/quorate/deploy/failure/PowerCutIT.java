@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Nodes lose their power while clients write. Unlike after {@code kill -9}, whatever a node wrote
@@ -88,6 +90,49 @@ class PowerCutIT {
             writer.stop();
             DataAssertions.assertHolds(writer, node, Consistency.LINEARIZABLE);
             assertEquals(written, client.count(large).count());
+        }
+    }
+
+    /** The last segment still has the batches of its file's earlier use behind the new ones. */
+    @Test
+    void aSingleNodeRecoversFromAReusedSegment() throws IOException {
+        try (var disk = new LoopDisk("power-cut-reused-disk");
+                var cluster =
+                        LocalCluster.startedAt(
+                                "power-cut-reused",
+                                List.of(disk.environment()),
+                                "--journal-tail=1MiB");
+                var writer = new RecordingWriter(cluster.endpoints());
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            KvdNode node = cluster.node("n1");
+            for (int round = 0; !isLastSegmentReused(node); round++) {
+                assertTrue(round < FLUSHED_MEBIBYTES, "no segment is reused");
+                LargeValues.write(cluster.endpoints(), "large/" + round + "/", 2);
+            }
+            var large = RangeQuery.prefix(Bytes.utf8("large/"));
+            long written = client.count(large).count();
+            writer.awaitAcknowledged(WRITES);
+            cutPowerAndRestart(cluster, disk);
+            writer.awaitAcknowledged(WRITES);
+            writer.stop();
+            DataAssertions.assertHolds(writer, node, Consistency.LINEARIZABLE);
+            assertEquals(written, client.count(large).count());
+            assertEquals(
+                    64 << 10,
+                    client.get(Bytes.utf8("large/0/0/0")).kv().orElseThrow().value().size());
+        }
+    }
+
+    /** A segment's format version follows its magic number of eight bytes. */
+    private static boolean isLastSegmentReused(KvdNode node) throws IOException {
+        try (Stream<Path> files = Files.list(node.dataDir().resolve("journal"))) {
+            Path last =
+                    files.filter(file -> file.toString().endsWith(".journal"))
+                            .max(Path::compareTo)
+                            .orElseThrow();
+            try (InputStream header = Files.newInputStream(last)) {
+                return header.readNBytes(9)[8] == 3;
+            }
         }
     }
 
