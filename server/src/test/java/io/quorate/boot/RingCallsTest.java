@@ -471,6 +471,7 @@ final class RingCallsTest {
         session.get(KEY);
         session.put(KEY, A);
         assertEquals(List.of(A), plain.siblings(KEY).values());
+        plain.session().keyspace("default").put(KEY, A);
         assertTrue(plain.delete(KEY).deleted());
         assertEquals(List.of(), plain.siblings(KEY).values());
     }

@@ -142,7 +142,10 @@ public final class RequestOptions {
     /** Undoes {@link #withoutContexts}. */
     RequestOptions withContexts() {
         if (!context.getQuorum().getNoContext()) return this;
-        return with(context.getQuorum().toBuilder().clearNoContext().build());
+        var rest = context.getQuorum().toBuilder().clearNoContext().build();
+        // Even empty quorum options would make other kinds of keyspaces reject a write.
+        var left = Optional.of(rest).filter(its -> its.getSerializedSize() > 0);
+        return new RequestOptions(timeout, consistency, keyspace, fence, group, left, member);
     }
 
     /**
