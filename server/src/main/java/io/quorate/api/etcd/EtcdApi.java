@@ -108,7 +108,7 @@ public final class EtcdApi {
      *
      * @param isFenced whether the node's site has stopped serving, because another site was or may
      *     be promoted
-     * @param isRemoved whether the node was removed from the cluster
+     * @param isExcluded whether the node was removed from the cluster, or has lost its disk
      */
     public record FirstGroup(
             KeyValueMachine state,
@@ -117,10 +117,10 @@ public final class EtcdApi {
             ViewReads reads,
             Supplier<List<Member>> members,
             BooleanSupplier isFenced,
-            BooleanSupplier isRemoved) {
+            BooleanSupplier isExcluded) {
 
         boolean mayGetLeader() {
-            return !isFenced.getAsBoolean() && !isRemoved.getAsBoolean();
+            return !isFenced.getAsBoolean() && !isExcluded.getAsBoolean();
         }
 
         boolean hasLeader() {

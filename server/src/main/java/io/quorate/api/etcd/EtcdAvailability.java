@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether this member accepts etcd clients. It refuses them while it is still far behind
- * after starting, and after its removal from the cluster. The reason is that etcd clients spread
- * their calls over all members that respond, and expect lagging or removed members not to respond.
- * Runs on the event loop.
+ * after starting, after its removal from the cluster, and if it has lost its disk. The reason is
+ * that etcd clients spread their calls over all members that respond, and expect lagging or removed
+ * members not to respond. Runs on the event loop.
  */
 final class EtcdAvailability {
 
@@ -98,7 +98,7 @@ final class EtcdAvailability {
     }
 
     boolean turnsAway() {
-        return first.isRemoved().getAsBoolean() || isBehind();
+        return first.isExcluded().getAsBoolean() || isBehind();
     }
 
     /**

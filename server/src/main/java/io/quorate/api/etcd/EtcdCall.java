@@ -353,7 +353,7 @@ final class EtcdCall {
             }
             ErrorDetail detail = GrpcErrors.detailOf(failure.get());
             boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
-            if (last.isEmpty() && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
+            if (last.isEmpty() && mayPass(detail) && node.first().isExcluded().getAsBoolean()) {
                 result.completeExceptionally(EtcdAvailability.turnedAway());
                 return;
             }

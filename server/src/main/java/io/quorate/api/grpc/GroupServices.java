@@ -146,7 +146,7 @@ final class GroupServices implements GroupCalls {
                 context.reads(),
                 description::clientAddresses,
                 () -> node.localGroups().standby().fence().isPresent(),
-                node.links()::isRemoved);
+                () -> node.links().isRemoved() || node.lostDisk().isPresent());
     }
 
     /** The root user's account. Empty unless this is group 1. */

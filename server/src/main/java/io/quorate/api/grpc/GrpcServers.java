@@ -49,7 +49,6 @@ import io.quorate.peer.GrpcPeers;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.NodeCertificateCheck;
 import io.quorate.peer.PeerService;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.transport.ConnectionTracker;
 import io.quorate.transport.FairReadScheduler;
@@ -274,11 +273,7 @@ public final class GrpcServers {
     private HeaderChecks newHeaderChecks(GrpcErrors errors) {
         return new HeaderChecks(
                 context.links().self().clusterId(),
-                () ->
-                        context.refusal()
-                                .get()
-                                .filter(Failure.DiskLost.class::isInstance)
-                                .map(errors::of),
+                () -> context.lostDisk().map(errors::of),
                 context.localGroups().standby()::isBefore,
                 context.pausedNanos());
     }

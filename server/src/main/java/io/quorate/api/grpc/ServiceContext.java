@@ -36,6 +36,11 @@ public record ServiceContext(
         Supplier<Optional<Failure>> refusal,
         AccessControl access) {
 
+    /** The failure of all calls, if this node has lost its disk. */
+    Optional<Failure> lostDisk() {
+        return refusal.get().filter(Failure.DiskLost.class::isInstance);
+    }
+
     /** Creates the service that serves backups of one group or quorum keyspace. */
     MaintenanceService maintenance(
             MaintenanceService.HeaderSource headers,

@@ -2,8 +2,14 @@ package io.quorate.deploy.failure;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.EmbeddedNodes;
@@ -14,6 +20,8 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RecordingWriter;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,6 +141,21 @@ class LostDiskIT {
         ProgramResult groups =
                 InProcessKvctl.kvctl(wiped.clientAddress(), "group", "list", "--timeout", "2s");
         assertEquals(3, groups.exitCode(), groups::toString);
+        assertSendsEtcdClientsAway(wiped);
+    }
+
+    /** Only this error makes etcd's Go client repeat a write at another member. */
+    private static void assertSendsEtcdClientsAway(KvdNode wiped) {
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(wiped.clientAddress()).usePlaintext().build();
+        try {
+            var put = Etcd.PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+            var kv = KVGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE);
+            var refusal = assertThrows(StatusRuntimeException.class, () -> kv.put(put));
+            assertEquals("there is no connection available", refusal.getStatus().getDescription());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private static boolean isRefusal(String logged, String hello) {
