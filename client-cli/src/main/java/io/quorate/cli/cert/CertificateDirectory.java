@@ -22,7 +22,7 @@ import java.util.List;
  * A directory with a CA's files, and a subdirectory for each node and user. Each file is replaced
  * atomically, because a node may read its files at any time.
  */
-final class CertificateDirectory {
+record CertificateDirectory(Path root) {
 
     private static final String CA = "ca.crt";
     private static final String CA_KEY = "ca.key";
@@ -34,12 +34,6 @@ final class CertificateDirectory {
 
     private static final String SECRET = "rw-------";
     private static final String PUBLIC = "rw-r--r--";
-
-    private final Path root;
-
-    CertificateDirectory(Path root) {
-        this.root = root;
-    }
 
     void checkHasNoAuthority() throws IOException {
         checkLack(root, List.of(CA_KEY, CA), "'kvctl cert node' and 'kvctl cert user' add to it");

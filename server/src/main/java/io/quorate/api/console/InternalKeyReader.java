@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Reads keys at this node through the public API. Any thread may use it. */
-public final class InternalKeyReader {
+public record InternalKeyReader(InternalClient client) {
 
     /** The most keys on one page of the console. */
     private static final int KEYS_MAX = 200;
@@ -34,12 +34,6 @@ public final class InternalKeyReader {
 
     /** How many bytes of a value the console shows, so that reading a history stays cheap. */
     private static final int VALUE_BYTES_MAX = 4 << 10;
-
-    private final InternalClient client;
-
-    public InternalKeyReader(InternalClient client) {
-        this.client = client;
-    }
 
     /**
      * One value of a key: the current one, an earlier version, or one of several concurrent values

@@ -27,16 +27,10 @@ import java.util.function.Supplier;
  * Changes keys through the public API, at the leader. It retries a write only if the last attempt
  * surely did nothing, so no write is done twice. Any thread may use it.
  */
-public final class InternalKeyWriter {
+public record InternalKeyWriter(InternalClient client) {
 
     /** How many times a write is tried if the leader changes while the write is being forwarded. */
     private static final int ATTEMPTS_MAX = 3;
-
-    private final InternalClient client;
-
-    public InternalKeyWriter(InternalClient client) {
-        this.client = client;
-    }
 
     public sealed interface Outcome {
 

@@ -38,7 +38,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /** etcd's API as JSON, as its gRPC gateway serves it. */
-final class EtcdJsonApi implements HttpApi {
+record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements HttpApi {
 
     /** The size limit of an HTTP body: enough for the largest gRPC request in base64. */
     private static final int BODY_BYTES_MAX = 3 << 20;
@@ -99,14 +99,6 @@ final class EtcdJsonApi implements HttpApi {
                     entry("election/leader", ElectionGrpc.getLeaderMethod()),
                     entry("election/observe", ElectionGrpc.getObserveMethod()),
                     entry("election/resign", ElectionGrpc.getResignMethod()));
-
-    private final String version;
-    private final BooleanSupplier isCatchingUp;
-
-    EtcdJsonApi(String version, BooleanSupplier isCatchingUp) {
-        this.isCatchingUp = isCatchingUp;
-        this.version = version;
-    }
 
     static boolean serves(String uri) {
         return uri.startsWith("/v3") || Set.of("/version", "/health").contains(path(uri));

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * The routes under {@code /v1}. Translates each HTTP request into a call of Quorate's API, which
  * {@link Exchange} then makes. See {@code docs/users/openapi.yaml}.
  */
-final class KeyApi implements HttpApi {
+record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
 
     private static final Pattern PATH =
             Pattern.compile("/v1/(?:kv/([^/]+)/(.*)|(range|watch)/([^/]+))", Pattern.DOTALL);
@@ -74,12 +74,6 @@ final class KeyApi implements HttpApi {
 
     /** How often an idle watch sends a progress event, which keeps proxies from closing it. */
     private static final long PROGRESS_MILLIS = 15_000;
-
-    private final Predicate<String> isOwnHost;
-
-    KeyApi(Predicate<String> isOwnHost) {
-        this.isOwnHost = isOwnHost;
-    }
 
     @Override
     public int bodyBytesMax() {

@@ -28,24 +28,16 @@ import java.util.function.Predicate;
  * responses of unary calls. A write whose response is dropped is still reported as done, without
  * its results. The memory of a streamed request is counted here only until the request reaches the
  * service, which counts it from then on.
+ *
+ * @param isReadOnly tells whether a method changes no data
  */
-public final class MemoryLimiter implements ServerInterceptor {
+public record MemoryLimiter(
+        CallMemory memory, GrpcErrors failures, Predicate<MethodDescriptor<?, ?>> isReadOnly)
+        implements ServerInterceptor {
 
     public static final Failure TOO_MANY_REQUESTS = new Failure.Overloaded("bytes of requests");
     private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
     public static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
-
-    private final CallMemory memory;
-    private final GrpcErrors failures;
-    private final Predicate<MethodDescriptor<?, ?>> isReadOnly;
-
-    /** {@code isReadOnly} tells whether a method changes no data. */
-    public MemoryLimiter(
-            CallMemory memory, GrpcErrors failures, Predicate<MethodDescriptor<?, ?>> isReadOnly) {
-        this.isReadOnly = isReadOnly;
-        this.memory = memory;
-        this.failures = failures;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -13,20 +13,13 @@ import java.util.function.BiPredicate;
  * users. This matters because the server reads some requests before it authorizes them. This
  * interceptor must run before {@link MemoryLimiter}.
  */
-public final class UnauthenticatedLimiter implements ServerInterceptor {
+public record UnauthenticatedLimiter(
+        BiPredicate<ServerCall<?, ?>, Metadata> isUnauthenticated, Verifier verifier)
+        implements ServerInterceptor {
 
     /** Verifies a credential that is new to this node. May call {@code then} before returning. */
     public interface Verifier {
         void verify(ServerCall<?, ?> call, Metadata headers, Runnable then);
-    }
-
-    private final BiPredicate<ServerCall<?, ?>, Metadata> isUnauthenticated;
-    private final Verifier verifier;
-
-    public UnauthenticatedLimiter(
-            BiPredicate<ServerCall<?, ?>, Metadata> isUnauthenticated, Verifier verifier) {
-        this.isUnauthenticated = isUnauthenticated;
-        this.verifier = verifier;
     }
 
     @Override

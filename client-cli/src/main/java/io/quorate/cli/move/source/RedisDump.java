@@ -13,21 +13,13 @@ import java.util.Optional;
  * Reads the JSON of redis-cli: objects of keys and values, as HGETALL gives, and lists of rows
  * {@code [key, value]} or {@code [key, value, PTTL]}, as a script gives.
  */
-final class RedisDump {
+record RedisDump(JsonParser json, Entry.Sink sink) {
 
     /** What Redis's PTTL command returns for a key that never expires. */
     private static final long PTTL_ENDLESS = -1;
 
     /** What PTTL returns for a key that does not exist. */
     private static final long PTTL_GONE = -2;
-
-    private final JsonParser json;
-    private final Entry.Sink sink;
-
-    RedisDump(JsonParser json, Entry.Sink sink) {
-        this.json = json;
-        this.sink = sink;
-    }
 
     /** Reads all JSON from the parser's current token on, and sends each key to the sink. */
     void read() throws IOException {
