@@ -1,9 +1,8 @@
 package io.quorate.boot;
 
-import io.quorate.api.grpc.GroupStorageStats;
+import io.quorate.api.grpc.JournalStats;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.Journal;
 
 import java.util.Map;
@@ -48,28 +47,9 @@ final class DiskStatsTracker {
         firstIndexes.remove(group);
     }
 
-    /** The journal's statistics together with the size of one group's store. */
-    GroupStorageStats of(GroupId group, KeyValueMachine state) {
-        return new GroupStorageStats() {
-            @Override
-            public long journalSyncMicros() {
-                return journalSyncNanos / 1_000;
-            }
-
-            @Override
-            public long journalFirstIndex() {
-                return firstIndexes.getOrDefault(group, 1L);
-            }
-
-            @Override
-            public long journalBytes() {
-                return journalBytes;
-            }
-
-            @Override
-            public long storeBytes() {
-                return state.storeBytes();
-            }
-        };
+    /** The journal's current statistics for one group. Cheap, and safe from any thread. */
+    JournalStats of(GroupId group) {
+        long firstIndex = firstIndexes.getOrDefault(group, 1L);
+        return new JournalStats(firstIndex, journalBytes, journalSyncNanos / 1_000);
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.loop.WatchReadPool;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.GroupSample;
+import io.quorate.api.grpc.JournalStats;
 import io.quorate.api.grpc.ServedGroup;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.log.NodeEvents;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Connects the replica of one consensus group to the node. */
 final class HostedGroup extends HostedReplica {
@@ -89,7 +91,7 @@ final class HostedGroup extends HostedReplica {
                 new LoopValue<>(node.threads().eventLoop(), () -> state.keyspaces().bytes());
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
         var snapshots = new StateThreadSnapshots(states);
-        var disk = node.threads().diskStats().of(id, state);
+        Supplier<JournalStats> disk = () -> node.threads().diskStats().of(id);
         this.served =
                 new ServedGroup(id, kind, engine.view(), mailbox, state, watches, snapshots, disk);
     }
@@ -107,7 +109,7 @@ final class HostedGroup extends HostedReplica {
     /** The replica's sample for the metrics and the console. Call only on the event loop. */
     GroupSample stats(String keyspace) {
         return new GroupSample(
-                id, keyspace, replica.status(), served.storage().storeBytes(), digests);
+                id, keyspace, replica.status(), served.state().storeBytes(), digests);
     }
 
     /** The replica's worst problem, if any. Call only on the event loop. */

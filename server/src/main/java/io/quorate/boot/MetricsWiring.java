@@ -4,7 +4,7 @@ import io.quorate.adapter.metrics.CallsSample;
 import io.quorate.adapter.metrics.DiskSample;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.rocks.StoreListener;
-import io.quorate.api.grpc.GroupStorageStats;
+import io.quorate.api.grpc.JournalStats;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
 import io.quorate.call.memory.CallMemory;
@@ -62,7 +62,7 @@ final class MetricsWiring {
                         () -> audit.map(AuditFile::lost).orElse(0L));
     }
 
-    static DiskSample disk(GroupStorageStats stats, Path dataDir) {
+    static DiskSample disk(JournalStats journal, Path dataDir) {
         long free = 0;
         long size = 0;
         try {
@@ -72,6 +72,6 @@ final class MetricsWiring {
         } catch (IOException unknown) {
             // The file system's size is unknown, so report both free and total bytes as 0.
         }
-        return new DiskSample(stats.journalFirstIndex(), stats.journalBytes(), free, size);
+        return new DiskSample(journal.firstIndex(), journal.bytes(), free, size);
     }
 }

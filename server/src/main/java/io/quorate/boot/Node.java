@@ -375,7 +375,7 @@ public final class Node implements AutoCloseable {
                 network.servers().connections(),
                 network.servers().connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
                 MetricsWiring.calls(network.servers().calls()),
-                MetricsWiring.disk(first.served().storage(), storage.directory().path()),
+                MetricsWiring.disk(first.served().journal().get(), storage.directory().path()),
                 threads.replicas().storeStats());
     }
 

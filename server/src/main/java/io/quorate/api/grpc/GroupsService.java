@@ -74,7 +74,7 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
                 .setRevision(group.state().revision())
                 .setCommitIndex(engineView.commitIndex())
                 .setAppliedIndex(group.state().applied().index())
-                .setStoreBytes(group.storage().storeBytes())
+                .setStoreBytes(group.state().storeBytes())
                 .addAllVoters(names(members.voters()))
                 .addAllJointVoters(names(jointVoters(members)))
                 .setWriteQuorum(members.writeQuorum())

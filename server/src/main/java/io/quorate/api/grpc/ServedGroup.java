@@ -16,6 +16,7 @@ import io.quorate.replica.watch.WatchHub;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The parts of one consensus group that its services use. Access them only on the event loop. */
 public record ServedGroup(
@@ -26,7 +27,7 @@ public record ServedGroup(
         KeyValueMachine state,
         WatchHub watches,
         SnapshotSource snapshots,
-        GroupStorageStats storage) {
+        Supplier<JournalStats> journal) {
 
     /** The keyspace with this name, if its keys are in this group. */
     Optional<Keyspace> keyspace(String name, Directory newest) {

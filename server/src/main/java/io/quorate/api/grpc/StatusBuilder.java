@@ -34,7 +34,7 @@ record StatusBuilder(
 
     StatusResponse of(ReplicaStatus replica, KeyValueMachine state, ReplicaPosition position) {
         EngineStatus engine = replica.engine();
-        GroupStorageStats storage = group.storage();
+        JournalStats journal = group.journal().get();
         var response =
                 StatusResponse.newBuilder()
                         .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
@@ -47,9 +47,9 @@ record StatusBuilder(
                         .setAppliedIndex(state.applied().index())
                         .setLastIndex(engine.lastIndex())
                         .setLastTerm(engine.lastTerm())
-                        .setFirstIndex(storage.journalFirstIndex())
-                        .setJournalBytes(storage.journalBytes())
-                        .setStoreBytes(storage.storeBytes())
+                        .setFirstIndex(journal.firstIndex())
+                        .setJournalBytes(journal.bytes())
+                        .setStoreBytes(group.state().storeBytes())
                         .setPhase(phase(engine.members()))
                         .setWriteQuorum(
                                 Quorums.isFlexible(engine.members())
@@ -57,7 +57,7 @@ record StatusBuilder(
                                         : Members.MAJORITY)
                         .setCompactedRevision(replica.history().compacted())
                         .setRemovedRevision(replica.history().removed())
-                        .setJournalSyncUs(storage.journalSyncMicros())
+                        .setJournalSyncUs(journal.syncMicros())
                         .setClusterVersion(state.clusterVersion())
                         .setDigest(ByteString.copyFrom(state.digest().encode().toArray()));
         for (var member : engine.members().members()) {
