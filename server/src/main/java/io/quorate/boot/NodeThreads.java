@@ -2,10 +2,6 @@ package io.quorate.boot;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.adapter.file.DiskReserve;
 import io.quorate.adapter.file.JournalThread;
@@ -15,6 +11,7 @@ import io.quorate.boot.storage.NodeStorage;
 import io.quorate.replica.ReplicaLimits;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.node.JournalBatcher;
+import io.quorate.transport.Sockets;
 
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -66,9 +63,7 @@ record NodeThreads(
      * if the calling thread is a daemon.
      */
     static EventLoopGroup newLoop(String name) {
-        var threads = new DefaultThreadFactory(name, Thread.currentThread().isDaemon());
-        var io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(1, threads, io);
+        return Sockets.newLoop(new DefaultThreadFactory(name, Thread.currentThread().isDaemon()));
     }
 
     /** Waits until the event loop has run all queued tasks. Do not call it on the loop. */

@@ -3,6 +3,7 @@ package io.quorate.peer;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.core.engine.EngineKind;
@@ -54,7 +55,7 @@ public final class ClusterIdFetcher {
     }
 
     private static StatusResponse status(TlsDialler tls, Address address) {
-        EventLoopGroup loop = Sockets.newLoop("join");
+        EventLoopGroup loop = Sockets.newLoop(new DefaultThreadFactory("join", true));
         ManagedChannel channel = Sockets.channelTo(loop, address, tls, Optional.empty()).build();
         try {
             return ClusterGrpc.newBlockingStub(channel)

@@ -14,7 +14,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.adapter.tls.TlsFailures;
 import io.quorate.adapter.tls.TlsMode;
@@ -22,6 +21,7 @@ import io.quorate.core.NodeId;
 import io.quorate.wire.Address;
 
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 
 /** Chooses epoll if available, else NIO. Sockets and their event loop must use the same one. */
 public final class Sockets {
@@ -31,12 +31,10 @@ public final class Sockets {
 
     private Sockets() {}
 
-    /** An event loop for these sockets. Its thread does not keep the process alive. */
-    public static EventLoopGroup newLoop(String threadName) {
-        return new MultiThreadIoEventLoopGroup(
-                1,
-                new DefaultThreadFactory(threadName, true),
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    /** An event loop for these sockets, with one thread. */
+    public static EventLoopGroup newLoop(ThreadFactory thread) {
+        var io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return new MultiThreadIoEventLoopGroup(1, thread, io);
     }
 
     public static ServerChannel server(ConnectionTracker connections) {
