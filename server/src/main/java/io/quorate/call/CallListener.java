@@ -8,19 +8,6 @@ public interface CallListener {
     /** The label for any method that this server lacks, since clients may send any name. */
     String UNKNOWN = "unknown";
 
-    CallListener NO_OP =
-            new CallListener() {
-                @Override
-                public void handled(
-                        String service, String method, Shape shape, String code, long nanos) {}
-
-                @Override
-                public void pipelined(Kind kind, int operations, long nanos) {}
-
-                @Override
-                public void commandRejected(String reason) {}
-            };
-
     enum Shape {
         /** One request, one response. */
         UNARY,

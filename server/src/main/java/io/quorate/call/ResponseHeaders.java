@@ -30,17 +30,12 @@ public final class ResponseHeaders {
     private final Supplier<Directory> directory;
     private final LongSupplier epoch;
 
-    /** Creates the header builder for group 1. */
-    public ResponseHeaders(LocalNodeInfo self) {
-        this(self, GroupId.FIRST);
-    }
-
     /**
-     * Creates a header builder that knows no other groups, and assumes that the cluster was never
-     * restored (epoch 0). In a restored cluster, do not use this builder for a session's writes.
+     * Creates a header builder for group 1 that knows no other groups, and assumes that the cluster
+     * was never restored (epoch 0). In a restored cluster, do not use it for a session's writes.
      */
-    public ResponseHeaders(LocalNodeInfo self, GroupId group) {
-        this(self, group, () -> Directory.EMPTY, () -> 0);
+    public ResponseHeaders(LocalNodeInfo self) {
+        this(self, GroupId.FIRST, () -> Directory.EMPTY, () -> 0);
     }
 
     /**

@@ -32,14 +32,6 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
     private volatile long refused;
 
     /**
-     * Creates a tracker for a port without TLS handshakes. At the limit it refuses new connections,
-     * and never closes an existing one to make room.
-     */
-    public ConnectionTracker(int connectionsMax, Consumer<ChannelPipeline> prepare) {
-        this(connectionsMax, prepare, () -> false);
-    }
-
-    /**
      * @param prepare adds this node's own handlers to a new connection
      * @param evict closes a connection to make room for a new one, and returns whether it found one
      */

@@ -16,7 +16,7 @@ import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.forward.MemberForwarder;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.AccessControl.Port;
-import io.quorate.call.CallListener;
+import io.quorate.call.SilentCallListener;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
@@ -64,7 +64,7 @@ public final class TestDispatcher {
                 Optional.empty(),
                 1,
                 InstantSource.system(),
-                CallListener.NO_OP);
+                new SilentCallListener());
     }
 
     public static Dispatcher of(

@@ -16,7 +16,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.TestDispatcher;
 import io.quorate.api.group.FakeReplica;
-import io.quorate.call.CallListener;
+import io.quorate.call.SilentCallListener;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.UnauthenticatedLimiter;
@@ -98,7 +98,7 @@ final class AccessControlTest {
                         Optional.empty(),
                         1,
                         () -> now,
-                        CallListener.NO_OP);
+                        new SilentCallListener());
         access.add(GroupId.FIRST, state);
         nodes.add(access);
         return access;

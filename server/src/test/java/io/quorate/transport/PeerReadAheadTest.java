@@ -23,7 +23,7 @@ final class PeerReadAheadTest {
 
     @Test
     void onlyTheConnectionOfTheCallIsReadFurther() throws IOException {
-        var connections = new ConnectionTracker(2, _ -> {});
+        var connections = new ConnectionTracker(2, _ -> {}, () -> false);
         var service = new HealthStatusManager().getHealthService();
         var reading = ServerInterceptors.intercept(service, new PeerReadAhead(connections));
         try (var loop = new TestEventLoop();

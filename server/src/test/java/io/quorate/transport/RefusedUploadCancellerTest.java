@@ -42,7 +42,9 @@ final class RefusedUploadCancellerTest {
     private final AtomicLong received = new AtomicLong();
     private final ConnectionTracker connections =
             new ConnectionTracker(
-                    1, pipeline -> pipeline.addFirst(new Counting(), new RefusedUploadCanceller()));
+                    1,
+                    pipeline -> pipeline.addFirst(new Counting(), new RefusedUploadCanceller()),
+                    () -> false);
 
     private final class Counting extends ChannelInboundHandlerAdapter {
         @Override

@@ -415,10 +415,6 @@ public final class GrpcServers {
         return clientConnections.refused() + peerConnections.refused();
     }
 
-    public int clientPort() {
-        return clients.getPort();
-    }
-
     /** Sets what {@code grpc.health.v1} reports: whether this node knows a leader to work with. */
     public void setHasLeader(boolean hasLeader) {
         this.hasLeader = hasLeader;

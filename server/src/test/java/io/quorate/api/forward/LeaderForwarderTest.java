@@ -87,7 +87,10 @@ final class LeaderForwarderTest {
                 onLoopback()
                         .bossEventLoopGroup(loop.loop)
                         .workerEventLoopGroup(loop.loop)
-                        .channelFactory(() -> Sockets.server(new ConnectionTracker(1, _ -> {})))
+                        .channelFactory(
+                                () ->
+                                        Sockets.server(
+                                                new ConnectionTracker(1, _ -> {}, () -> false)))
                         .directExecutor()
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop.loop))

@@ -1,8 +1,8 @@
 package io.quorate.api.group;
 
-import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
+import io.quorate.call.SilentCallListener;
 import io.quorate.call.memory.OpenReads;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.NodeId;
@@ -59,7 +59,7 @@ public final class ServiceFixture {
     public final ViewReads reads =
             new ViewReads(names, headers, Runnable::run, responseBudget, new OpenReads());
     public final WriteSubmitter writes =
-            new WriteSubmitter(turns, headers, failures, CallListener.NO_OP);
+            new WriteSubmitter(turns, headers, failures, new SilentCallListener());
     public final GroupContext context =
             new GroupContext(turns, names, writes, reads, headers, failures);
 

@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.ResponseHeaders;
+import io.quorate.call.SilentCallListener;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
@@ -82,7 +82,13 @@ final class PipelineLookupTest {
         var memory = CallMemory.of(64 << 20, 64 << 20);
         var context =
                 GroupContext.of(
-                        replica, names, headers, failures, CallListener.NO_OP, loop::add, memory);
+                        replica,
+                        names,
+                        headers,
+                        failures,
+                        new SilentCallListener(),
+                        loop::add,
+                        memory);
         client = new PipelineClient(new Pipelines(context, loop::add, memory));
     }
 

@@ -9,9 +9,9 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.group.FakeReplica;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.call.CallListener;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
+import io.quorate.call.SilentCallListener;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
@@ -77,7 +77,13 @@ final class PipelineStreamTest {
         var memory = CallMemory.of(64 << 20, 64 << 20);
         var context =
                 GroupContext.of(
-                        turns, names, headers, failures, CallListener.NO_OP, loop::add, memory);
+                        turns,
+                        names,
+                        headers,
+                        failures,
+                        new SilentCallListener(),
+                        loop::add,
+                        memory);
         pipelines = new Pipelines(context, loop::add, memory);
     }
 

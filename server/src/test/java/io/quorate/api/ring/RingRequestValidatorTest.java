@@ -12,6 +12,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
 import io.quorate.peer.TestNodeInfo;
@@ -57,7 +58,9 @@ final class RingRequestValidatorTest {
                             () -> KeyspaceLimits.NONE),
                     new ResponseHeaders(
                             TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""),
-                            RING));
+                            RING,
+                            () -> Directory.EMPTY,
+                            () -> 0));
 
     private PutRequest put() {
         return PutRequest.newBuilder().setContext(context).build();

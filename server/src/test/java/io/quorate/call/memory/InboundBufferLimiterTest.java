@@ -41,7 +41,7 @@ final class InboundBufferLimiterTest {
     private static final int BATCH_BYTES = 500_000;
 
     private final TestEventLoop loop = new TestEventLoop();
-    private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {});
+    private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {}, () -> false);
     private final CallMemory memory = CallMemory.of(64 << 20, 64 << 20);
     private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     private final RequestStreams streams = new RequestStreams(List.of(connections));

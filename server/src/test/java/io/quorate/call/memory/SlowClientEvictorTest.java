@@ -38,7 +38,7 @@ final class SlowClientEvictorTest {
     private static final int PAGE_BYTES = 100_000;
 
     private final TestEventLoop loop = new TestEventLoop();
-    private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {});
+    private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {}, () -> false);
     private final SlowClientEvictor unread =
             new SlowClientEvictor(connections, new ResponseBudget(0, () -> 1, System::nanoTime));
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
