@@ -4,7 +4,7 @@ import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
-import io.quorate.cli.status.ClusterView;
+import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.ChangeResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -72,7 +72,9 @@ abstract class MemberChangeCommand extends Subcommand {
     /** Whether the change is complete. False if no member answers, or if there is no leader. */
     private boolean isComplete(KvClient client) {
         try {
-            return ClusterView.fetch(client, globals().endpoints()).isSettled();
+            MemberStatus best = MemberStatuses.best(client, globals().endpoints());
+            return best.role() == MemberStatus.Role.LEADER
+                    && best.phase() == MemberStatus.Phase.SETTLED;
         } catch (KvException noAnswer) {
             return false;
         }
@@ -106,7 +108,7 @@ abstract class MemberChangeCommand extends Subcommand {
         MemberStatus cluster;
         String siteFlag;
         try {
-            cluster = ClusterView.fetch(client, globals().endpoints()).best();
+            cluster = MemberStatuses.best(client, globals().endpoints());
             siteFlag =
                     cluster.clusterVersion() < VERSION_WITH_SITES
                             ? ""

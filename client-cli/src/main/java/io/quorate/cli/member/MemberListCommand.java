@@ -6,7 +6,7 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
-import io.quorate.cli.status.ClusterView;
+import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Liveness;
@@ -61,24 +61,24 @@ final class MemberListCommand extends Subcommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        ClusterView view = ClusterView.fetch(client, globals().endpoints());
-        if (wantsJson()) return printJson(json -> fields(json, view));
+        MemberStatus best = MemberStatuses.best(client, globals().endpoints());
+        if (wantsJson()) return printJson(json -> fields(json, best));
         if (showsClocks) {
-            clocks(view).print(streams);
+            clocks(best).print(streams);
             return ExitCode.DONE;
         }
-        Table table = table(view);
+        Table table = table(best);
         // Unless asked for, omit the LIVENESS column when the output is not a terminal: scripts
         // expect the peer address in the last column.
         if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
         table.print(streams);
-        MemberWriteQuorumCommand.print(view.best().writeQuorum(), streams);
-        String note = note(view);
+        MemberWriteQuorumCommand.print(best.writeQuorum(), streams);
+        String note = note(best);
         if (!note.isEmpty()) streams.line(note);
         return ExitCode.DONE;
     }
 
-    private static Table table(ClusterView view) {
+    private static Table table(MemberStatus best) {
         var table =
                 new Table(
                         "ID",
@@ -90,16 +90,16 @@ final class MemberListCommand extends Subcommand {
                         "ADDRESS",
                         "PEER ADDRESS",
                         "LIVENESS");
-        for (Peer peer : view.best().members()) {
-            boolean leads = peer.id().equals(view.best().leader());
+        for (Peer peer : best.members()) {
+            boolean leads = peer.id().equals(best.leader());
             boolean isWell = peer.connected() && peer.liveness() != Liveness.DEAD;
             table.row(
                     leads ? Table.Tone.GOOD : isWell ? Table.Tone.PLAIN : Table.Tone.BAD,
                     peer.id(),
                     counts(peer),
-                    state(view, peer),
-                    view.isLeader() ? Long.toString(peer.matchIndex()) : "?",
-                    view.isLeader() ? Long.toString(lag(view, peer)) : "?",
+                    state(best, peer),
+                    isLeader(best) ? Long.toString(peer.matchIndex()) : "?",
+                    isLeader(best) ? Long.toString(lag(best, peer)) : "?",
                     incarnation(peer),
                     peer.clientAddress().isEmpty() ? "?" : peer.clientAddress(),
                     peer.peerAddress(),
@@ -108,9 +108,9 @@ final class MemberListCommand extends Subcommand {
         return table;
     }
 
-    private static Table clocks(ClusterView view) {
+    private static Table clocks(MemberStatus best) {
         var table = new Table("ID", "OFFSET", "ERROR");
-        for (Peer peer : view.best().members()) {
+        for (Peer peer : best.members()) {
             Optional<Duration> certainOffset =
                     peer.clock().map(clock -> clock.offset().abs().minus(clock.error()));
             boolean isOff = certainOffset.orElse(Duration.ZERO).compareTo(OFFSET_MAX) > 0;
@@ -145,13 +145,18 @@ final class MemberListCommand extends Subcommand {
         };
     }
 
-    private static String state(ClusterView view, Peer peer) {
-        if (peer.id().equals(view.best().leader())) return "leader";
+    private static String state(MemberStatus best, Peer peer) {
+        if (peer.id().equals(best.leader())) return "leader";
         return peer.connected() ? "up" : "not connected";
     }
 
-    private static long lag(ClusterView view, Peer peer) {
-        return Math.max(0, view.best().lastIndex() - peer.matchIndex());
+    /** Whether a leader gave this status. Only a leader knows the other members' progress. */
+    private static boolean isLeader(MemberStatus best) {
+        return best.role() == MemberStatus.Role.LEADER;
+    }
+
+    private static long lag(MemberStatus best, Peer peer) {
+        return Math.max(0, best.lastIndex() - peer.matchIndex());
     }
 
     private static String incarnation(Peer peer) {
@@ -159,9 +164,8 @@ final class MemberListCommand extends Subcommand {
     }
 
     /** A note below the table if there is no leader or a change is under way; otherwise empty. */
-    private static String note(ClusterView view) {
-        MemberStatus best = view.best();
-        if (!view.isLeader()) {
+    private static String note(MemberStatus best) {
+        if (!isLeader(best)) {
             return "No leader is known: this is what " + best.header().node() + " knows.";
         }
         if (best.phase() == Phase.SETTLED || best.phase() == Phase.OTHER) return "";
@@ -170,25 +174,24 @@ final class MemberListCommand extends Subcommand {
                 : "A change is under way: new voters catch up.";
     }
 
-    private void fields(Json json, ClusterView view) {
-        MemberStatus best = view.best();
+    private void fields(Json json, MemberStatus best) {
         json.field("phase", Text.lowerCase(best.phase()))
                 .field("leader", best.leader())
                 .field("seen_by", best.header().node())
-                .objects("members", best.members(), peer -> fields(json, view, peer))
+                .objects("members", best.members(), peer -> fields(json, best, peer))
                 .field("removed", best.removedIds());
         if (best.writeQuorum() > 0) json.field("write_quorum", best.writeQuorum());
         json.header(best.header());
     }
 
-    private void fields(Json json, ClusterView view, Peer peer) {
+    private void fields(Json json, MemberStatus best, Peer peer) {
         json.field("id", peer.id())
                 .field("standing", word(peer.standing()))
                 .field("next", word(peer.next()))
-                .field("leader", peer.id().equals(view.best().leader()))
+                .field("leader", peer.id().equals(best.leader()))
                 .field("connected", peer.connected());
-        if (view.isLeader()) {
-            json.field("match_index", peer.matchIndex()).field("lag", lag(view, peer));
+        if (isLeader(best)) {
+            json.field("match_index", peer.matchIndex()).field("lag", lag(best, peer));
         }
         json.field("incarnation", incarnation(peer))
                 .field("client_address", peer.clientAddress())

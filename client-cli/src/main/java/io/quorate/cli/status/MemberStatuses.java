@@ -86,6 +86,34 @@ public record MemberStatuses(List<Row> rows) {
         return cluster;
     }
 
+    /**
+     * The status of the best-informed member (see {@link #mostUpToDate}). Throws a {@code
+     * KvException} if no member answers.
+     */
+    public static MemberStatus best(KvClient client, List<String> endpoints) {
+        return require(client, endpoints).mostUpToDate().orElseThrow();
+    }
+
+    /**
+     * An address for each member, including those that are down. If a member is up but kvctl cannot
+     * reach its advertised address, the list has the address of an endpoint that answered instead.
+     *
+     * @throws KvException if no member answers
+     */
+    public static List<String> addresses(KvClient client, List<String> endpoints) {
+        MemberStatuses cluster = require(client, endpoints);
+        String endpoint = cluster.statuses().getFirst().address();
+        var asked =
+                cluster.members().stream().map(one -> addressOf(client, one, endpoint)).toList();
+        return asked.stream().map(CompletableFuture::join).toList();
+    }
+
+    private static CompletableFuture<String> addressOf(KvClient client, Row one, String endpoint) {
+        if (one.status().isEmpty()) return CompletableFuture.completedFuture(one.address());
+        return client.statusAsync(one.address())
+                .handle((_, failed) -> failed == null ? one.address() : endpoint);
+    }
+
     private void checkIsNotDenied() {
         for (Row one : rows) {
             if (one.failure().filter(ErrorMessages::isDenial).isPresent())

@@ -9,7 +9,7 @@ import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.cli.output.Streams;
-import io.quorate.cli.status.ClusterView;
+import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Transport;
@@ -208,7 +208,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     private WorkloadRun.Settings settings(KvClient client, int keyspaceCount) {
         var random = new SplittableRandom();
         return new WorkloadRun.Settings(
-                ClusterView.addresses(client, globals().endpoints()),
+                MemberStatuses.addresses(client, globals().endpoints()),
                 "verify/" + HexFormat.of().toHexDigits(random.nextLong()) + "/",
                 clients,
                 keys,
