@@ -3,13 +3,11 @@ package io.quorate.boot;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.quorate.adapter.http.HealthProbe.Result;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaInput.ReadLevel;
 import io.quorate.replica.api.ReplicaMailbox;
-import io.quorate.replica.api.ReplicaPosition;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,17 +63,9 @@ record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
             Function<Failure, Result> ifFailed) {
         var result = new CompletableFuture<Result>();
         var callback =
-                new ReadCallback() {
-                    @Override
-                    public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        result.complete(ifServed.get());
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        result.complete(ifFailed.apply(failure));
-                    }
-                };
+                ReadCallback.of(
+                        (_, _) -> result.complete(ifServed.get()),
+                        failure -> result.complete(ifFailed.apply(failure)));
         mailbox.post(new ReplicaInput.Read(level, callback));
         return result;
     }

@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Locale;
 
 @Command(
         name = "rewind",
@@ -101,8 +100,11 @@ public final class RewindCommand extends MoveCommand {
         if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
         String line =
                 wantsJson()
-                        ? Json.of(json -> json.field("action", name(action)).field("key", key))
-                        : name(action) + " " + Text.escaped(key);
+                        ? Json.of(
+                                json ->
+                                        json.field("action", Text.lowerCase(action))
+                                                .field("key", key))
+                        : Text.lowerCase(action) + " " + Text.escaped(key);
         try {
             if (isDry) streams().line(line);
             else printToStderr(line);
@@ -111,14 +113,10 @@ public final class RewindCommand extends MoveCommand {
         }
     }
 
-    private static String name(Action action) {
-        return action.name().toLowerCase(Locale.ROOT);
-    }
-
     private void fields(Json json, Rewind run, Rewind.Span span) {
         json.field("dry_run", isDry);
         json.field("from_revision", span.from()).field("to_revision", span.to());
-        for (Action action : Action.values()) json.field(name(action), run.count(action));
+        for (Action action : Action.values()) json.field(Text.lowerCase(action), run.count(action));
     }
 
     private String summary(Rewind run, Rewind.Span span) {

@@ -1,5 +1,6 @@
 package io.quorate.cli.verify;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Pipeline;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Sends several operations of one client without awaiting responses. Owned by one thread. */
@@ -151,9 +151,8 @@ final class BurstClient {
     private void awaitAll() {
         for (Sent each : sent) {
             try {
-                recorder.end(each.id(), each.response().join());
-            } catch (CompletionException failed) {
-                if (!(failed.getCause() instanceof KvException why)) throw failed;
+                recorder.end(each.id(), Futures.await(each.response()));
+            } catch (KvException why) {
                 if (why.reason() == Reason.CLIENT_UNKNOWN) registered = Optional.empty();
                 recorder.end(each.id(), OperationExecutor.outcome(each.invocation(), why));
             }

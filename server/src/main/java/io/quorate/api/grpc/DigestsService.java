@@ -2,12 +2,10 @@ package io.quorate.api.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
-import io.quorate.call.ResponseHeaders;
 import io.quorate.core.command.DigestReport;
 import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.digest.DigestStatus;
 import io.quorate.transport.Payloads;
@@ -21,27 +19,26 @@ import io.quorate.v1.MemberDigest;
 /** Serves members' state digests, to reveal corruption and divergence. Runs on the event loop. */
 final class DigestsService extends DigestsGrpc.DigestsImplBase {
 
-    private final ReplicaMailbox mailbox;
-    private final ResponseHeaders headers;
+    private final GroupContext context;
 
     DigestsService(GroupContext context) {
-        this.mailbox = context.mailbox();
-        this.headers = context.headers();
+        this.context = context;
     }
 
     @Override
     public void compare(
             CompareDigestsRequest request, StreamObserver<CompareDigestsResponse> responses) {
-        mailbox.post(
+        var check =
                 new ReplicaInput.CheckDigests(
-                        (status, position) ->
-                                Responses.send(responses, response(status, position))));
+                        (status, at) -> Responses.send(responses, response(status, at)));
+        context.mailbox().post(check);
     }
 
     private CompareDigestsResponse response(DigestStatus status, ReplicaPosition position) {
         var response =
                 CompareDigestsResponse.newBuilder()
-                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
+                        .setHeader(
+                                context.headers().ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
                         .setIndex(status.reports().index())
                         .setVerdict(verdict(status.verdict()))
                         .setSound(status.isHealthy());
