@@ -24,10 +24,6 @@ public final class PeerDirectory {
     private final Map<NodeId, String> sites = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
-    public PeerDirectory() {
-        this(0, PeerListener.NO_OP);
-    }
-
     /** Tracks the peers of this cluster, and notifies the listener of link events. */
     PeerDirectory(long clusterId, PeerListener listener) {
         this.clusterId = clusterId;

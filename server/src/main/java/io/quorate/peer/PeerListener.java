@@ -5,8 +5,6 @@ import io.quorate.core.NodeId;
 /** Is notified of events on the links to the peers. Called on the loop. */
 public interface PeerListener {
 
-    PeerListener NO_OP = new PeerListener() {};
-
     /** A link has opened or broken. */
     default void connected(NodeId peer, boolean isConnected) {}
 

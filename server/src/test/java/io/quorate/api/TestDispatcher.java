@@ -10,7 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.forward.MemberForwarder;
@@ -21,7 +21,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -73,13 +73,13 @@ public final class TestDispatcher {
             List<ServerServiceDefinition> services,
             Optional<LeaderForwarder> forwarder) {
         EventLoop loop = new EmbeddedChannel().eventLoop();
-        var channels = new ForwardingChannels(loop, ByteBufAllocator.DEFAULT, TlsDialler.PLAIN);
+        var channels = new ForwardingChannels(loop, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
         var members = new MemberForwarder(loop, channels, 1, new NodeId("n2"), () -> Members.NONE);
         var router =
                 new Router(
                         () -> Directory.EMPTY,
                         access.rights(),
-                        new PeerDirectory(),
+                        TestPeers.directory(),
                         members,
                         List.of());
         router.add(GroupId.FIRST, new Group(services, forwarder));

@@ -3,7 +3,7 @@ package io.quorate.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.codec.PeerCodecs;
@@ -51,7 +51,7 @@ class GrpcPeersTest {
         var peers =
                 new GrpcPeers(
                         loop,
-                        TlsDialler.PLAIN,
+                        PlainPorts.DIALLER,
                         self,
                         new Deaf(),
                         () -> 2,
@@ -63,7 +63,7 @@ class GrpcPeersTest {
                                 Members.NONE,
                                 0,
                                 _ -> {}),
-                        PeerListener.NO_OP,
+                        TestPeers.SILENT,
                         new TreeMap<>());
         var members = new TreeMap<NodeId, String>();
         members.put(new NodeId("n1"), "127.0.0.1:2");

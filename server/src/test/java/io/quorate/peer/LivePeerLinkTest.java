@@ -6,7 +6,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -81,12 +81,12 @@ final class LivePeerLinkTest {
                         places,
                         to ->
                                 GrpcPeers.channelTo(
-                                                loop.loop, TlsDialler.PLAIN, new NodeId("n2"), to)
+                                                loop.loop, PlainPorts.DIALLER, new NodeId("n2"), to)
                                         .build(),
                         _ -> true,
                         loop.loop,
                         Hello::getDefaultInstance,
-                        new PeerDirectory(),
+                        TestPeers.directory(),
                         new LostDiskGuard(
                                 self, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}),
                         _ -> {});

@@ -11,7 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -56,7 +56,9 @@ final class MovedPeerTest {
             new PeerLink(
                     new NodeId("n2"),
                     places,
-                    to -> GrpcPeers.channelTo(loop, TlsDialler.PLAIN, new NodeId("n2"), to).build(),
+                    to ->
+                            GrpcPeers.channelTo(loop, PlainPorts.DIALLER, new NodeId("n2"), to)
+                                    .build(),
                     incarnation -> incarnation == ITS_DISK,
                     loop,
                     Hello::getDefaultInstance,

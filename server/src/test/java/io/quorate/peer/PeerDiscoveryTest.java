@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus.Role;
@@ -76,7 +76,7 @@ final class PeerDiscoveryTest {
             peers =
                     new GrpcPeers(
                             loop.loop,
-                            TlsDialler.PLAIN,
+                            PlainPorts.DIALLER,
                             TestNodeInfo.of(7, id, 11, "", address, "", "raft", ""),
                             this,
                             () -> ClusterVersion.NEWEST,
@@ -84,7 +84,7 @@ final class PeerDiscoveryTest {
                             (_, _) -> Optional.empty(),
                             new LostDiskGuard(
                                     id, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}),
-                            PeerListener.NO_OP,
+                            TestPeers.SILENT,
                             new TreeMap<>(Map.of(id, address)));
             services.addService(new PeerService(peers, new SingleGroupMailboxes(this)));
         }

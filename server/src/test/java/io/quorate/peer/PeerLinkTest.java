@@ -12,7 +12,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -76,12 +76,12 @@ class PeerLinkTest {
                             places,
                             to ->
                                     GrpcPeers.channelTo(
-                                                    loop, TlsDialler.PLAIN, new NodeId("n2"), to)
+                                                    loop, PlainPorts.DIALLER, new NodeId("n2"), to)
                                             .build(),
                             _ -> true,
                             loop,
                             Hello::getDefaultInstance,
-                            new PeerDirectory(),
+                            TestPeers.directory(),
                             belonging,
                             _ -> {});
             String name = loop.submit(() -> Thread.currentThread().getName()).get();

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
@@ -79,14 +79,14 @@ final class PeerServiceTest {
                         Members.NONE);
         return new GrpcPeers(
                 new EmbeddedChannel().eventLoop(),
-                TlsDialler.PLAIN,
+                PlainPorts.DIALLER,
                 TestNodeInfo.of(7, self, incarnation, "h:1", "", "", "raft", ""),
                 new Known(new ReplicaStatus(status, 0, 0, 0, Idle.HISTORY, Idle.IN_FLIGHT)),
                 () -> ClusterVersion.NEWEST,
                 PeerCodecs.ALL,
                 (_, _) -> Optional.empty(),
                 new LostDiskGuard(self, footing, Members.NONE, 0, _ -> {}),
-                PeerListener.NO_OP,
+                TestPeers.SILENT,
                 new TreeMap<>());
     }
 

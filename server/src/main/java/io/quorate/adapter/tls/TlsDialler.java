@@ -20,9 +20,6 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 public final class TlsDialler {
 
-    /** Dials without TLS. */
-    public static final TlsDialler PLAIN = new TlsDialler(TlsMode.OFF, Optional.empty());
-
     private final TlsMode mode;
     private final Optional<Handshaker> handshaker;
     private final PlainAddresses plain = new PlainAddresses();

@@ -2,8 +2,10 @@ package io.quorate.adapter.tls;
 
 import java.util.Optional;
 
-/** Ports without TLS. */
+/** Ports and connections without TLS. */
 public final class PlainPorts {
+
+    public static final TlsDialler DIALLER = new TlsDialler(TlsMode.OFF, Optional.empty());
 
     private PlainPorts() {}
 

@@ -17,7 +17,7 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.TestEventLoop;
 import io.quorate.v1.ErrorReason;
@@ -80,7 +80,11 @@ final class ForwardedCallTest {
                 () -> {
                     var relay =
                             new ForwardedCall<>(
-                                    loop.loop, client, way, new GrpcErrors(new PeerDirectory()), 1);
+                                    loop.loop,
+                                    client,
+                                    way,
+                                    new GrpcErrors(TestPeers.directory()),
+                                    1);
                     relay.onHalfClose();
                     fromLeader.onClose(ofLeader.getStatus(), ofLeader.getTrailers());
                 });
@@ -90,7 +94,7 @@ final class ForwardedCallTest {
     private void assertAfterARequest(
             Consumer<ForwardedCall<PutRequest, PutResponse>> then, String... expected) {
         var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
-        var failures = new GrpcErrors(new PeerDirectory());
+        var failures = new GrpcErrors(TestPeers.directory());
         loop.run(
                 () -> {
                     var relay =

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member;
 import io.quorate.transport.TestEventLoop;
@@ -22,7 +22,7 @@ final class ForwardingChannelsTest {
     private final TestEventLoop loop = new TestEventLoop();
 
     private final ForwardingChannels line =
-            new ForwardingChannels(loop.loop, UnpooledByteBufAllocator.DEFAULT, TlsDialler.PLAIN);
+            new ForwardingChannels(loop.loop, UnpooledByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
 
     @AfterEach
     void stop() {

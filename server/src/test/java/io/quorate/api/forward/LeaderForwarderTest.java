@@ -11,7 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.api.MethodSpecs;
 import io.quorate.api.TestDispatcher;
 import io.quorate.auth.AccessControl;
@@ -21,7 +21,7 @@ import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 import io.quorate.transport.ConnectionTracker;
 import io.quorate.transport.Sockets;
 import io.quorate.transport.TestEventLoop;
@@ -74,8 +74,8 @@ final class LeaderForwarderTest {
                         OptionalLong.empty(),
                         Member.Suffrage.VOTER,
                         Member.Suffrage.VOTER);
-        line = new ForwardingChannels(loop.loop, memory.buffers(), TlsDialler.PLAIN);
-        var failures = new GrpcErrors(new PeerDirectory());
+        line = new ForwardingChannels(loop.loop, memory.buffers(), PlainPorts.DIALLER);
+        var failures = new GrpcErrors(TestPeers.directory());
         forwarding = new LeaderForwarder(loop.loop, line, () -> Optional.of(member), failures, 1);
         var dispatcher =
                 TestDispatcher.of(

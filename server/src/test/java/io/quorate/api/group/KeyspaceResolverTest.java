@@ -16,7 +16,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
@@ -36,7 +36,7 @@ class KeyspaceResolverTest {
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private final List<String> met = new ArrayList<>();
-    private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
+    private final GrpcErrors failures = new GrpcErrors(TestPeers.directory());
     private final KeyspaceResolver names =
             new KeyspaceResolver(
                     mailbox::add,

@@ -12,8 +12,8 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.Idle;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.watch.WatchHub;
@@ -40,7 +40,7 @@ public final class ServiceFixture {
                     new Ports(),
                     WatchLimits.defaults(),
                     Idle.watchShares(WatchLimits.defaults()));
-    public final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
+    public final GrpcErrors failures = new GrpcErrors(TestPeers.directory());
     public final ResponseHeaders headers =
             new ResponseHeaders(TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
     public final KeyspaceResolver names =

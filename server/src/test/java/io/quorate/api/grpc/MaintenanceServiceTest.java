@@ -24,8 +24,8 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.snapshot.ByteRateLimiter;
@@ -86,7 +86,7 @@ final class MaintenanceServiceTest {
                 new MaintenanceService(
                         loop.eventLoop(),
                         (_, then) -> then.accept(header(new ResponseHeaders(identity))),
-                        new GrpcErrors(new PeerDirectory()),
+                        new GrpcErrors(TestPeers.directory()),
                         source,
                         () -> {},
                         new ByteRateLimiter(MIB, MIB),

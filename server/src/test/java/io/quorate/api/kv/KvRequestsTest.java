@@ -19,8 +19,8 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.peer.LocalNodeInfo;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
@@ -56,7 +56,7 @@ final class KvRequestsTest {
             new KvRequests(
                     new KeyspaceResolver(
                             _ -> {},
-                            new GrpcErrors(new PeerDirectory()),
+                            new GrpcErrors(TestPeers.directory()),
                             _ -> none(),
                             () -> Directory.EMPTY),
                     new ResponseHeaders(SELF));

@@ -23,8 +23,8 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
@@ -60,7 +60,7 @@ final class PipelineLookupTest {
                 new ResponseHeaders(
                         TestNodeInfo.of(
                                 7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
-        var failures = new GrpcErrors(new PeerDirectory());
+        var failures = new GrpcErrors(TestPeers.directory());
         var replica =
                 new ReplicaMailbox() {
                     @Override

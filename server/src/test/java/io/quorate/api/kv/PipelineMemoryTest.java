@@ -16,8 +16,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
@@ -48,7 +48,7 @@ final class PipelineMemoryTest {
                 new ResponseHeaders(
                         TestNodeInfo.of(
                                 7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
-        var failures = new GrpcErrors(new PeerDirectory());
+        var failures = new GrpcErrors(TestPeers.directory());
         var names =
                 new KeyspaceResolver(
                         turns::post,

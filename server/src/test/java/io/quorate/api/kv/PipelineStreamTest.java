@@ -19,8 +19,8 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
@@ -67,7 +67,7 @@ final class PipelineStreamTest {
                 new ResponseHeaders(
                         TestNodeInfo.of(
                                 7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
-        var failures = new GrpcErrors(new PeerDirectory());
+        var failures = new GrpcErrors(TestPeers.directory());
         var names =
                 new KeyspaceResolver(
                         turns::post,

@@ -25,8 +25,8 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.transport.FakeCall;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeOrder;
@@ -50,7 +50,7 @@ class RangePagerTest {
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     private final FakeReplica turns = new FakeReplica();
-    private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
+    private final GrpcErrors failures = new GrpcErrors(TestPeers.directory());
     private final ViewReads views =
             new ViewReads(
                     new KeyspaceResolver(

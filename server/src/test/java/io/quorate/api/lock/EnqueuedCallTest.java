@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.command.Rejection;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
@@ -43,7 +43,7 @@ final class EnqueuedCallTest {
 
     @Test
     void aPlaceThatStaysIsNotCalledNotDone() {
-        var failures = new GrpcErrors(new PeerDirectory());
+        var failures = new GrpcErrors(TestPeers.directory());
         place.onError(failures.of(new Failure.NotLeader(Optional.empty())));
         var failure = GrpcErrors.rpc((StatusRuntimeException) told.getFirst());
         assertEquals(ErrorReason.NO_LEADER, GrpcErrors.detail(failure).getReason());

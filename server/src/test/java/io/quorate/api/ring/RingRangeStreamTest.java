@@ -15,8 +15,8 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.GroupId;
-import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestNodeInfo;
+import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.transport.FakeCall;
@@ -71,7 +71,7 @@ class RingRangeStreamTest {
         var headers =
                 new ResponseHeaders(
                         TestNodeInfo.of(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
-        replies = new RingResponses(ring, headers, new GrpcErrors(new PeerDirectory()));
+        replies = new RingResponses(ring, headers, new GrpcErrors(TestPeers.directory()));
     }
 
     private FakeCall<RangeResponse> range() {

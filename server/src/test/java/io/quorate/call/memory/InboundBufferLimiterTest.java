@@ -11,7 +11,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.MethodSpecs;
 import io.quorate.call.GrpcErrors;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 import io.quorate.transport.ConnectionTracker;
 import io.quorate.transport.LoopbackGrpcServer;
 import io.quorate.transport.TestEventLoop;
@@ -43,7 +43,7 @@ final class InboundBufferLimiterTest {
     private final TestEventLoop loop = new TestEventLoop();
     private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {}, () -> false);
     private final CallMemory memory = CallMemory.of(64 << 20, 64 << 20);
-    private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
+    private final GrpcErrors failures = new GrpcErrors(TestPeers.directory());
     private final RequestStreams streams = new RequestStreams(List.of(connections));
     private final ResponseBudget full = new ResponseBudget(0, () -> 1, System::nanoTime);
     private final InboundBufferLimiter early =

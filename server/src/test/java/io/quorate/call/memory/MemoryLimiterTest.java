@@ -21,7 +21,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.MethodSpecs;
 import io.quorate.api.etcd.EtcdApi;
 import io.quorate.call.GrpcErrors;
-import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.TestPeers;
 import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorDetail;
@@ -78,7 +78,7 @@ final class MemoryLimiterTest {
                         .intercept(
                                 new MemoryLimiter(
                                         memory,
-                                        new GrpcErrors(new PeerDirectory()),
+                                        new GrpcErrors(TestPeers.directory()),
                                         MemoryLimiterTest::isReadOnly))
                         .addService(new Keeper())
                         .addService(new LargeResponses())
@@ -179,7 +179,9 @@ final class MemoryLimiterTest {
     void aUnaryAnswerLeavesOnlyWithTheEndOfItsCall() {
         var call = new RecordingServerCall();
         new MemoryLimiter(
-                        memory, new GrpcErrors(new PeerDirectory()), MemoryLimiterTest::isReadOnly)
+                        memory,
+                        new GrpcErrors(TestPeers.directory()),
+                        MemoryLimiterTest::isReadOnly)
                 .interceptCall(
                         call,
                         NONE,
@@ -203,7 +205,7 @@ final class MemoryLimiterTest {
                         () ->
                                 new MemoryLimiter(
                                                 memory,
-                                                new GrpcErrors(new PeerDirectory()),
+                                                new GrpcErrors(TestPeers.directory()),
                                                 MemoryLimiterTest::isReadOnly)
                                         .interceptCall(call, NONE, MemoryLimiterTest::refuse));
         tracer.inboundWireSize(2 * BYTES_MAX);
