@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.internal.call.CallerTask;
 import io.quorate.client.internal.call.KvMethod;
+import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.v1.DeleteRequest;
 
@@ -37,17 +38,12 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
     }
 
     private void send(RequestOptions with) {
+        inCallerContext(() -> start(call(with)));
+    }
+
+    private LoopTask call(RequestOptions with) {
         var decoder = new ResponseDecoder<>(Wire::delete, this);
-        inCallerContext(
-                () ->
-                        start(
-                                new RingCall<>(
-                                        leg,
-                                        CallKind.WRITE,
-                                        KvMethod.DELETE,
-                                        request,
-                                        with,
-                                        decoder)));
+        return new RingCall<>(leg, CallKind.WRITE, KvMethod.DELETE, request, with, decoder);
     }
 
     @Override

@@ -7,11 +7,13 @@ import io.quorate.client.core.CallKind;
 import io.quorate.v1.GroupLag;
 import io.quorate.v1.PromoteSiteRequest;
 import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.SiteMember;
 import io.quorate.v1.SiteMemberState;
 import io.quorate.v1.StandbyGrpc;
 import io.quorate.v1.StandbyStatusRequest;
 import io.quorate.v1.StandbyStatusResponse;
 import io.quorate.v1.SwitchoverRequest;
+import io.quorate.v1.SwitchoverResponse;
 
 import java.time.Duration;
 import java.util.List;
@@ -151,13 +153,10 @@ public final class Standby {
      */
     public ChangeResult switchOver(String site) {
         var request = SwitchoverRequest.newBuilder().setSite(site).build();
-        return client.calls
-                .request(
-                        CallKind.WRITE_ONCE,
-                        StandbyGrpc.getSwitchoverMethod(),
-                        request,
-                        response -> new ChangeResult(Wire.header(response.getHeader())))
-                .await();
+        var method = StandbyGrpc.getSwitchoverMethod();
+        Function<SwitchoverResponse, ChangeResult> reader =
+                response -> new ChangeResult(Wire.header(response.getHeader()));
+        return client.calls.request(CallKind.WRITE_ONCE, method, request, reader).await();
     }
 
     /**
@@ -208,20 +207,13 @@ public final class Standby {
     }
 
     private static Site read(io.quorate.v1.Site site) {
-        List<Member> members =
-                site.getMembersList().stream()
-                        .map(
-                                it ->
-                                        new Member(
-                                                it.getId(),
-                                                it.getClientAddress(),
-                                                read(it.getState())))
-                        .toList();
-        return new Site(
-                site.getName(),
-                site.getPrimary(),
-                members,
-                site.getLagsList().stream().map(Standby::read).toList());
+        List<Member> members = site.getMembersList().stream().map(Standby::read).toList();
+        List<Lag> lags = site.getLagsList().stream().map(Standby::read).toList();
+        return new Site(site.getName(), site.getPrimary(), members, lags);
+    }
+
+    private static Member read(SiteMember member) {
+        return new Member(member.getId(), member.getClientAddress(), read(member.getState()));
     }
 
     private static State read(SiteMemberState state) {

@@ -57,15 +57,10 @@ public final class GlobalOptions {
                 for (Level level : values()) {
                     if (level.name().equalsIgnoreCase(name)) return level;
                 }
-                boolean wantsSession = name.equalsIgnoreCase("session");
+                if (name.equalsIgnoreCase("session"))
+                    throw new TypeConversionException("a session is kept by '--session FILE'");
                 throw new TypeConversionException(
-                        wantsSession
-                                ? "a session is kept by '--session FILE'"
-                                : "expected one of "
-                                        + List.of(values())
-                                        + " but was '"
-                                        + name
-                                        + "'");
+                        "expected one of " + List.of(values()) + " but was '" + name + "'");
             }
         }
     }

@@ -98,13 +98,11 @@ public final class RewindCommand extends MoveCommand {
     /** Prints what happens to a key. A real run prints only skipped keys, on standard error. */
     private void print(Action action, Bytes key) {
         if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
+        String name = Text.lowerCase(action);
         String line =
                 wantsJson()
-                        ? Json.of(
-                                json ->
-                                        json.field("action", Text.lowerCase(action))
-                                                .field("key", key))
-                        : Text.lowerCase(action) + " " + Text.escaped(key);
+                        ? Json.of(json -> json.field("action", name).field("key", key))
+                        : name + " " + Text.escaped(key);
         try {
             if (isDry) streams().line(line);
             else printToStderr(line);

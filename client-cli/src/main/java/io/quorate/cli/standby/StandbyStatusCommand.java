@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.stream.Collectors;
+import java.util.List;
 
 @Command(
         name = "status",
@@ -45,13 +45,10 @@ final class StandbyStatusCommand extends Subcommand {
         for (Standby.Site site : status.sites()) {
             boolean isUp =
                     site.members().stream().allMatch(member -> member.state() == Standby.State.UP);
-            sites.row(
-                    isUp ? Table.Tone.PLAIN : Table.Tone.BAD,
-                    site.name(),
-                    role(site),
-                    site.members().stream()
-                            .map(StandbyStatusCommand::member)
-                            .collect(Collectors.joining(", ")));
+            List<String> members =
+                    site.members().stream().map(StandbyStatusCommand::member).toList();
+            Table.Tone tone = isUp ? Table.Tone.PLAIN : Table.Tone.BAD;
+            sites.row(tone, site.name(), role(site), String.join(", ", members));
             for (Standby.Lag lag : site.lags())
                 lags.row(
                         site.name(),

@@ -35,12 +35,9 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 
     /** The groups to show: those without a leader, and then the busiest. */
     List<GroupView> outstanding() {
-        return groups.stream()
-                .sorted(
-                        Comparator.comparing(GroupView::hasLeader)
-                                .thenComparingDouble(group -> -rate(group)))
-                .limit(ROWS_MAX)
-                .toList();
+        Comparator<GroupView> order =
+                Comparator.comparing(GroupView::hasLeader).thenComparingDouble(it -> -rate(it));
+        return groups.stream().sorted(order).limit(ROWS_MAX).toList();
     }
 
     void print(Streams streams) throws Streams.BrokenStream {

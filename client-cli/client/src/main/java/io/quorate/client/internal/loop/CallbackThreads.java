@@ -38,14 +38,11 @@ final class CallbackThreads implements Executor {
     @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // addThread raises the core size
     CallbackThreads(Executor later) {
         this.later = later;
+        var queue = new LinkedBlockingQueue<Runnable>();
+        var threads = new DefaultThreadFactory("quorate-callbacks", true);
         this.pool =
                 new ThreadPoolExecutor(
-                        1,
-                        THREADS_MAX,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        new DefaultThreadFactory("quorate-callbacks", true));
+                        1, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads);
         pool.allowCoreThreadTimeOut(true);
     }
 
