@@ -192,12 +192,9 @@ public final class Router {
             Optional<Q> first) {
         if (members.isForOther(headers))
             return Optional.of(members.forward(call, headers, errors(group)));
+        String name = spec.method().getFullMethodName();
         return forwarder(spec, group, headers)
-                .filter(
-                        _ ->
-                                hosted(group)
-                                        .handlers()
-                                        .containsKey(spec.method().getFullMethodName()))
+                .filter(_ -> hosted(group).handlers().containsKey(name))
                 .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)));
     }
 

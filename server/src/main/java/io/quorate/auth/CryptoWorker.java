@@ -27,14 +27,9 @@ final class CryptoWorker {
     CryptoWorker(String work, int places, Executor loop) {
         this.work = work;
         this.loop = loop;
-        this.thread =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        0,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(places),
-                        Thread.ofPlatform().name(work).daemon().factory());
+        var queue = new ArrayBlockingQueue<Runnable>(places);
+        var factory = Thread.ofPlatform().name(work).daemon().factory();
+        this.thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, queue, factory);
     }
 
     /** Runs a task, and delivers its result on the event loop. Refuses if the queue is full. */

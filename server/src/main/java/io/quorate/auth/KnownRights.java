@@ -131,10 +131,8 @@ public final class KnownRights {
     /** The keyspaces whose local group has not yet applied this version of the users and roles. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
-                .filter(
-                        home ->
-                                home.ring().isEmpty()
-                                        && ofOtherGroup(home.group()).version() < version)
+                .filter(location -> location.ring().isEmpty())
+                .filter(location -> ofOtherGroup(location.group()).version() < version)
                 .map(location -> location.keyspace().name())
                 .toList();
     }

@@ -75,14 +75,9 @@ final class HostedGroup extends HostedReplica {
                         digests,
                         node.servers()::setHasLeader);
         StateWorker work = states.work();
-        var ports =
-                new ReplicaPorts(
-                        node.threads().journalPort(),
-                        node.network().standby().outbox(id),
-                        work,
-                        work,
-                        events,
-                        watches);
+        var journal = node.threads().journalPort();
+        var outbox = node.network().standby().outbox(id);
+        var ports = new ReplicaPorts(journal, outbox, work, work, events, watches);
         this.replica =
                 new Replica(
                         self, id, engine, state, ports, node.budgets().limits(), shares.quotas());

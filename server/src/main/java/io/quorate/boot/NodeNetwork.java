@@ -74,12 +74,9 @@ record NodeNetwork(
                         movedTo(config));
         peers.directory().clocks().countTimeBy(BootTimeClock.ofThisMachine());
         metrics.watchClock(peers.directory().clocks()::ownOffset);
+        var host = new ReconcilerHost(replicas, peers);
         var reconciler =
-                new GroupReconciler(
-                        config.id(),
-                        storage.roster().directory(),
-                        scheduler,
-                        new ReconcilerHost(replicas, peers));
+                new GroupReconciler(config.id(), storage.roster().directory(), scheduler, host);
         var standby = new StandbyWiring(config, storage, threads, peers, reconciler, events);
         var health = new NodeHealth(replicas, reconciler, scheduler, events);
         CallListener calls = new CallCounter(metrics);

@@ -39,12 +39,8 @@ record NodeThreads(
         EventLoopGroup loops = newLoop(prefix + "loop");
         ExecutorService pool = ReadPool.start(loops::isShuttingDown, fatal);
         EventLoop eventLoop = loops.next();
-        var loop =
-                new NodeLoop(
-                        eventLoop,
-                        ReplicaLimits.defaults().requestsMax(),
-                        metrics::turnTook,
-                        fatal);
+        int requestsMax = ReplicaLimits.defaults().requestsMax();
+        var loop = new NodeLoop(eventLoop, requestsMax, metrics::turnTook, fatal);
         var replicas = new ReplicaRegistry(storage.roster());
         var diskStats = new DiskStatsTracker(storage.journal(), storage.roster().directory());
         var journal =

@@ -60,13 +60,10 @@ final class ServingGate {
 
     /** Creates the check that keeps this node from voting if its disk was wiped. */
     LostDiskGuard lostDiskGuard() {
+        var members = storage.first().recovered().members();
+        long waitNanos = config.cluster().newClusterWait().toNanos();
         var lostDiskGuard =
-                new LostDiskGuard(
-                        config.id(),
-                        current,
-                        storage.first().recovered().members(),
-                        config.cluster().newClusterWait().toNanos(),
-                        this::statusChanged);
+                new LostDiskGuard(config.id(), current, members, waitNanos, this::statusChanged);
         logStatus(lostDiskGuard.status());
         return lostDiskGuard;
     }

@@ -26,12 +26,9 @@ public record NodeStats(
 
     /** The groups that get per-group metrics: the least healthy first, then the largest. */
     public List<GroupSample> topGroups() {
-        return groups.stream()
-                .sorted(
-                        Comparator.comparing(GroupSample::health)
-                                .thenComparingLong(group -> -group.storeBytes()))
-                .limit(TOP_GROUPS_MAX)
-                .toList();
+        Comparator<GroupSample> order =
+                Comparator.comparing(GroupSample::health).thenComparingLong(it -> -it.storeBytes());
+        return groups.stream().sorted(order).limit(TOP_GROUPS_MAX).toList();
     }
 
     public long count(Predicate<GroupSample> condition) {

@@ -6,6 +6,7 @@ import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 
+import java.util.List;
 import java.util.Set;
 
 /** One quorum keyspace, as this node sees it. */
@@ -18,14 +19,10 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
 
     /** How many replicas count toward R and W, as far as this node knows. */
     public long replicasUp(Set<NodeId> dead) {
+        List<NodeId> added = status.ring().at(Ring.Stage.ADDED);
         return status.ring().replicas().stream()
-                .filter(
-                        replica ->
-                                !dead.contains(replica)
-                                        && (conditionOf(replica) == ReplicaCondition.SERVING
-                                                || status.ring()
-                                                        .at(Ring.Stage.ADDED)
-                                                        .contains(replica)))
+                .filter(replica -> !dead.contains(replica))
+                .filter(it -> conditionOf(it) == ReplicaCondition.SERVING || added.contains(it))
                 .count();
     }
 

@@ -125,13 +125,8 @@ public record InternalKeyReader(InternalClient client) {
     }
 
     public CompletionStage<Found> get(String keyspace, Bytes key, long revision) {
-        return get(
-                key,
-                RequestContext.newBuilder()
-                        .setKeyspace(keyspace)
-                        .setLevel(ConsistencyLevel.AT_REVISION)
-                        .setAtRevision(revision)
-                        .build());
+        var past = RequestContext.newBuilder().setLevel(ConsistencyLevel.AT_REVISION);
+        return get(key, past.setAtRevision(revision).setKeyspace(keyspace).build());
     }
 
     private CompletionStage<Found> get(Bytes key, RequestContext context) {

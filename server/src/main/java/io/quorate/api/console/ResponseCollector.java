@@ -35,11 +35,8 @@ final class ResponseCollector<A, T> implements LocalCall.Caller<A>, StreamObserv
 
     /** Fails the future at the call's deadline, even if the node's loop hangs. */
     void failAfter(long nanos) {
-        var timer =
-                loop.schedule(
-                        () -> onError(Status.DEADLINE_EXCEEDED.asRuntimeException()),
-                        nanos,
-                        TimeUnit.NANOSECONDS);
+        Runnable expire = () -> onError(Status.DEADLINE_EXCEEDED.asRuntimeException());
+        var timer = loop.schedule(expire, nanos, TimeUnit.NANOSECONDS);
         var _ = result.whenComplete((_, _) -> timer.cancel(false));
     }
 

@@ -112,15 +112,11 @@ final class EtcdAuth {
     }
 
     static CompletableFuture<Etcd.UsersResponse> listUsers(EtcdCall call) {
+        var response = Etcd.UsersResponse.newBuilder();
         return users(call)
                 .thenApply(users -> users.stream().map(UserDescription::getName))
-                .thenApply(names -> names.filter(not(User.ANONYMOUS::equals)))
-                .thenApply(
-                        names ->
-                                Etcd.UsersResponse.newBuilder()
-                                        .setHeader(call.header())
-                                        .addAllUsers(names.toList())
-                                        .build());
+                .thenApply(names -> names.filter(not(User.ANONYMOUS::equals)).toList())
+                .thenApply(names -> response.setHeader(call.header()).addAllUsers(names).build());
     }
 
     static CompletableFuture<Etcd.RolesResponse> listRoles(EtcdCall call) {
@@ -161,13 +157,10 @@ final class EtcdAuth {
 
     static CompletableFuture<Etcd.PermissionsResponse> getRole(
             EtcdCall call, Etcd.RoleRequest request) {
+        var response = Etcd.PermissionsResponse.newBuilder();
         return grants(call, request.getRole())
-                .thenApply(
-                        grants ->
-                                Etcd.PermissionsResponse.newBuilder()
-                                        .setHeader(call.header())
-                                        .addAllPerm(Permissions.toEtcd(grants))
-                                        .build());
+                .thenApply(Permissions::toEtcd)
+                .thenApply(all -> response.setHeader(call.header()).addAllPerm(all).build());
     }
 
     /** Ignores a change to the root role's permissions. As in etcd, that role may do everything. */

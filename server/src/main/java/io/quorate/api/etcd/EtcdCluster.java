@@ -89,15 +89,9 @@ final class EtcdCluster {
     static CompletableFuture<Etcd.MembersResponse> promote(
             EtcdCall call, Etcd.MemberRequest request) {
         return status(call)
-                .thenApply(
-                        status ->
-                                promotion(
-                                        member(
-                                                status,
-                                                request.getID(),
-                                                EtcdError.MEMBER_NOT_FOUND)))
-                .thenCompose(
-                        promotion -> call.ask(ClusterGrpc.getPromoteMembersMethod(), promotion))
+                .thenApply(status -> member(status, request.getID(), EtcdError.MEMBER_NOT_FOUND))
+                .thenApply(EtcdCluster::promotion)
+                .thenCompose(change -> call.ask(ClusterGrpc.getPromoteMembersMethod(), change))
                 .thenCompose(_ -> members(call));
     }
 

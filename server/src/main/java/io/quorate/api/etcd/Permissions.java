@@ -53,10 +53,8 @@ final class Permissions {
     static List<RoleGrant> onKeys(List<RoleGrant> grants, ByteString key, ByteString end) {
         KeyRange keys = range(key, end);
         return grants.stream()
-                .filter(
-                        its ->
-                                its.getKeyspace().equals(Keyspaces.DEFAULT_NAME)
-                                        && keysOf(its).equals(keys))
+                .filter(its -> its.getKeyspace().equals(Keyspaces.DEFAULT_NAME))
+                .filter(its -> keysOf(its).equals(keys))
                 .toList();
     }
 
@@ -75,12 +73,10 @@ final class Permissions {
                         reads ? Etcd.Permission.Type.READ : Etcd.Permission.Type.WRITE,
                         (one, other) -> one == other ? one : Etcd.Permission.Type.READWRITE);
         }
+        var byBytes = ByteString.unsignedLexicographicalComparator();
         return types.entrySet().stream()
                 .map(its -> permission(its.getKey()).setPermType(its.getValue()).build())
-                .sorted(
-                        Comparator.comparing(
-                                Etcd.Permission::getKey,
-                                ByteString.unsignedLexicographicalComparator()))
+                .sorted(Comparator.comparing(Etcd.Permission::getKey, byBytes))
                 .toList();
     }
 

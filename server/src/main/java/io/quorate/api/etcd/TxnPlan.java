@@ -190,12 +190,8 @@ final class TxnPlan {
             return Optional.of(
                     (keys.isOne() ? own.setKey(keys.start()) : own.setRange(keys.range())).build());
         if (!own.hasValue() && holdsForZero(own.getRelation(), number)) return Optional.empty();
-        return Optional.of(
-                Compare.newBuilder()
-                        .setKey(keys.start())
-                        .setRelation(Relation.LESS)
-                        .setVersion(0)
-                        .build());
+        var never = Compare.newBuilder().setRelation(Relation.LESS).setVersion(0);
+        return Optional.of(never.setKey(keys.start()).build());
     }
 
     private static boolean holdsForZero(Relation relation, long number) {

@@ -91,13 +91,11 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         this.client = client;
         this.target = target;
         this.failures = failures;
-        this.leader =
-                target.channel()
-                        .newCall(
-                                client.getMethodDescriptor(),
-                                CallOptions.DEFAULT
-                                        .withMaxInboundMessageSize(Integer.MAX_VALUE)
-                                        .withStreamTracerFactory(sendTracer));
+        CallOptions options =
+                CallOptions.DEFAULT
+                        .withMaxInboundMessageSize(Integer.MAX_VALUE)
+                        .withStreamTracerFactory(sendTracer);
+        this.leader = target.channel().newCall(client.getMethodDescriptor(), options);
         this.connectTimer =
                 loop.schedule(this::checkConnected, CONNECT_MILLIS_MAX, TimeUnit.MILLISECONDS);
         var headers = new Metadata();

@@ -139,11 +139,9 @@ public record WriteSubmitter(
                     // rather than a timeout.
                     @Override
                     public long lockWaitNanos() {
-                        return deadline == null
-                                ? LOCK_WAIT_NANOS
-                                : Math.min(
-                                        LOCK_WAIT_NANOS,
-                                        deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2);
+                        if (deadline == null) return LOCK_WAIT_NANOS;
+                        long leftNanos = deadline.timeRemaining(TimeUnit.NANOSECONDS);
+                        return Math.min(LOCK_WAIT_NANOS, leftNanos / 2);
                     }
                 };
         return new ReplicaInput.Write(CommandCodec.encode(command), callback);

@@ -182,14 +182,8 @@ public final class GrpcServers {
         ofNode.add(health.getHealthService().bindService());
         groups = newRouter(ofNode);
         var dispatcher = new Dispatcher(newHeaderChecks(errors), access, groups);
-        etcd =
-                new EtcdApi(
-                        loop,
-                        links.self(),
-                        dispatcher,
-                        access.sync(),
-                        memory.responses(),
-                        etcdVersion);
+        var responses = memory.responses();
+        etcd = new EtcdApi(loop, links.self(), dispatcher, access.sync(), responses, etcdVersion);
 
         List<ServiceDescriptor> own = new ArrayList<>(MethodSpecs.SERVICES);
         ofNode.forEach(service -> own.add(service.getServiceDescriptor()));
@@ -390,14 +384,10 @@ public final class GrpcServers {
     /** Sets the per-user limits. Call before {@link #start}. */
     public void limitUsers(UserLimits limits) {
         if (limits.equals(UserLimits.NONE)) return;
-        context.access()
-                .setLimiter(
-                        new UserLimiter(
-                                limits,
-                                memory,
-                                clientConnections,
-                                context.calls(),
-                                System::nanoTime));
+        var limiter =
+                new UserLimiter(
+                        limits, memory, clientConnections, context.calls(), System::nanoTime);
+        context.access().setLimiter(limiter);
     }
 
     /** The root account. Throws until group 1, which stores accounts, has started. Thread-safe. */

@@ -246,14 +246,11 @@ final class Exchange {
     private void send(boolean isLast) {
         ChannelFuture sent = out.send(context, isLast, framing.get());
         EventExecutor loop = context.executor();
-        if (!sent.isDone())
-            unreadCheck =
-                    Optional.of(
-                            loop.scheduleWithFixedDelay(
-                                    this::evictIfInTheWay,
-                                    UNREAD_SECONDS_MAX,
-                                    1,
-                                    TimeUnit.SECONDS));
+        if (!sent.isDone()) {
+            Runnable evict = this::evictIfInTheWay;
+            var check = loop.scheduleWithFixedDelay(evict, UNREAD_SECONDS_MAX, 1, TimeUnit.SECONDS);
+            unreadCheck = Optional.of(check);
+        }
         sent.addListener(
                 _ -> {
                     unreadCheck.ifPresent(check -> check.cancel(false));

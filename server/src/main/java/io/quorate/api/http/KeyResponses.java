@@ -141,12 +141,8 @@ final class KeyResponses {
                 headers = out.begin(HttpResponseStatus.MULTIPLE_CHOICES, ResponseWriter.JSON);
                 out.json(found).text("\n");
             } else {
-                headers =
-                        error(
-                                HttpResponseStatus.NOT_FOUND,
-                                "the key does not exist",
-                                NOT_DONE,
-                                out);
+                String why = "the key does not exist";
+                headers = error(HttpResponseStatus.NOT_FOUND, why, NOT_DONE, out);
             }
             describe(headers, found.getHeader());
         }

@@ -89,13 +89,10 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                     if (codec.connection().goAwaySent()) return;
                     var _ = context.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
                 });
+        long period = IDLE_SECONDS / 2;
+        Runnable close = () -> closeIfIdle(context);
         var check =
-                context.executor()
-                        .scheduleWithFixedDelay(
-                                () -> closeIfIdle(context),
-                                IDLE_SECONDS / 2,
-                                IDLE_SECONDS / 2,
-                                TimeUnit.SECONDS);
+                context.executor().scheduleWithFixedDelay(close, period, period, TimeUnit.SECONDS);
         context.channel().closeFuture().addListener(_ -> check.cancel(false));
     }
 

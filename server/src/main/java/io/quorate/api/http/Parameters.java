@@ -63,13 +63,9 @@ final class Parameters {
     }
 
     <T> Optional<T> choice(String name, Map<String, T> choices) {
-        return text(name)
-                .map(
-                        text -> {
-                            if (choices.containsKey(text)) return choices.get(text);
-                            throw HttpRefusal.invalid(
-                                    name + " is one of " + new TreeSet<>(choices.keySet()));
-                        });
+        Optional<String> text = text(name);
+        if (text.isEmpty() || choices.containsKey(text.get())) return text.map(choices::get);
+        throw HttpRefusal.invalid(name + " is one of " + new TreeSet<>(choices.keySet()));
     }
 
     /** Rejects parameters that no handler asked for, so that a typo is not silently ignored. */

@@ -243,14 +243,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private void waitForCapacity() {
         if (isWaitingForCapacity) return;
         isWaitingForCapacity = true;
-        pipelines
-                .memory
-                .responses()
-                .whenAvailable(
-                        () -> {
-                            isWaitingForCapacity = false;
-                            proceed();
-                        });
+        pipelines.memory.responses().whenAvailable(this::capacityFreed);
+    }
+
+    private void capacityFreed() {
+        isWaitingForCapacity = false;
+        proceed();
     }
 
     private void addPendingBytes(int change) {

@@ -49,12 +49,8 @@ public record RootAccount(AccountChanges changes) {
                     changes.access().audit().ifPresent(log -> log.file().add(line));
                     result.complete(done);
                 };
-        changes.loop()
-                .execute(
-                        () ->
-                                reset(
-                                        password,
-                                        Observers.of(succeed, result::completeExceptionally)));
+        var observer = Observers.of(succeed, result::completeExceptionally);
+        changes.loop().execute(() -> reset(password, observer));
         return result;
     }
 

@@ -175,12 +175,8 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private void write(String call, RequestSubject named, String outcome) {
         hasLine = true;
-        log.file()
-                .add(
-                        origin.addTo(new AuditLine())
-                                .text("call", call)
-                                .subject(named)
-                                .text("outcome", outcome));
+        AuditLine line = origin.addTo(new AuditLine());
+        log.file().add(line.text("call", call).subject(named).text("outcome", outcome));
     }
 
     private static String outcome(PipelineResult result) {

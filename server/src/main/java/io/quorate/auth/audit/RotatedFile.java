@@ -50,12 +50,10 @@ final class RotatedFile {
 
     private FileChannel open() throws IOException {
         Optional<Object> before = identityAtPath();
+        var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        var onlyOwner = PosixFilePermissions.fromString("rw-------");
         var opened =
-                FileChannel.open(
-                        path,
-                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+                FileChannel.open(path, options, PosixFilePermissions.asFileAttribute(onlyOwner));
         try {
             if (endsWithinLine()) opened.write(ByteBuffer.wrap(new byte[] {'\n'}));
         } catch (IOException failure) {

@@ -164,15 +164,10 @@ public final class NodeEvents implements ReplicaObserver {
     }
 
     private static String format(Member member) {
-        return member.id()
-                + "="
-                + member.address()
-                + " "
-                + member.now()
-                + (member.next() == member.now() ? "" : "->" + member.next())
-                + (member.incarnation().isEmpty()
-                        ? ""
-                        : " %016x".formatted(member.incarnation().getAsLong()));
+        String text = member.id() + "=" + member.address() + " " + member.now();
+        if (member.next() != member.now()) text += "->" + member.next();
+        if (member.incarnation().isEmpty()) return text;
+        return text + " %016x".formatted(member.incarnation().getAsLong());
     }
 
     @Override

@@ -87,11 +87,9 @@ public record NodeStorage(
         Optional<JournalBinding> known = JournalBinding.read(directory.path());
         RosterFile roster = RosterFile.read(directory.path());
         PromotionState promotion = PromotionFile.read(directory.path());
-        Journal journal =
-                Journal.open(
-                        FileDisk.open(directory.journal()),
-                        journalLimits(config),
-                        expectedJournal(known, directory.knownPeers(), roster));
+        FileDisk disk = FileDisk.open(directory.journal());
+        var expected = expectedJournal(known, directory.knownPeers(), roster);
+        Journal journal = Journal.open(disk, journalLimits(config), expected);
         try (var ofJournal = new CloseGuard(journal::close)) {
             journal.registerGroups(roster.directory());
             ResourceBudgets budgets = ResourceBudgets.of(config, memory);

@@ -102,9 +102,7 @@ public sealed interface DigestVerdict {
      */
     private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()
-                .anyMatch(
-                        each ->
-                                each.getKey() instanceof Result.Computed
-                                        && 2 * each.getValue() > voters);
+                .filter(each -> each.getKey() instanceof Result.Computed)
+                .anyMatch(each -> 2 * each.getValue() > voters);
     }
 }

@@ -102,14 +102,10 @@ public final class StandbyDriver {
         neighbours.add(context.self);
         boolean wasActive = isActive;
         isActive = acceptor.mode() == StandbyMessage.Mode.ACTIVE;
+        long epoch = acceptor.state().epoch();
+        Optional<Failure.Fenced> fence = isolation().map(Failure.Fenced::new);
         var next =
-                new SiteStatus(
-                        context.self,
-                        List.copyOf(neighbours),
-                        far,
-                        acceptor.state().epoch(),
-                        isolation().map(Failure.Fenced::new),
-                        !isActive);
+                new SiteStatus(context.self, List.copyOf(neighbours), far, epoch, fence, !isActive);
         if (!next.equals(site)) site = next; // Each turn of a replica compares it.
         Optional<SiteMonitor.Lease> lease = monitor.lease().filter(_ -> isActive);
         leaseEndNanos = lease.map(SiteMonitor.Lease::endNanos).orElse(Long.MAX_VALUE);
