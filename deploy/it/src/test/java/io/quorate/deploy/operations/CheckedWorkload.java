@@ -39,6 +39,9 @@ final class CheckedWorkload {
     /** No value occurs twice, so a value of a deleted keyspace cannot pass for a new one. */
     private static final AtomicLong VALUES = new AtomicLong();
 
+    /** Every other value has this at its end, so that a store keeps it apart from its key. */
+    private static final String PADDING = ".".repeat(3_000);
+
     private final KeyspaceKind kind;
     private final String prefix;
     private final Optional<DataTypeWorkload> dataType;
@@ -83,11 +86,11 @@ final class CheckedWorkload {
 
     private static Object write(KvClient keyspace, Bytes key, String value, KeyContext context) {
         if (context.equals(KeyContext.NONE)) {
-            return value.isEmpty() ? keyspace.delete(key) : keyspace.put(key, Bytes.utf8(value));
+            return value.isEmpty() ? keyspace.delete(key) : keyspace.put(key, padded(value));
         }
         return value.isEmpty()
                 ? keyspace.delete(key, context)
-                : keyspace.put(key, Bytes.utf8(value), context);
+                : keyspace.put(key, padded(value), context);
     }
 
     /** A third of the draws are new keys, a third the newest, and a third any of the past. */
@@ -136,7 +139,11 @@ final class CheckedWorkload {
         return CLOCK.updateAndGet(last -> Math.max(last + 1, System.nanoTime() - START_NANOS));
     }
 
+    private static Bytes padded(String value) {
+        return Bytes.utf8(value.hashCode() % 2 == 0 ? value + PADDING : value);
+    }
+
     private static String text(Bytes bytes) {
-        return bytes.text().orElseThrow();
+        return bytes.text().orElseThrow().replace(PADDING, "");
     }
 }
