@@ -26,7 +26,6 @@ import io.quorate.v1.WatchRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Runs the steps that every call needs, in this order: check the headers, authenticate, route,
@@ -89,7 +88,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private final ServiceCall<Q, A> call;
         private final Metadata headers;
         private final CallMeter meter = CallMeter.ofCall();
-        private final Deque<Runnable> steps = new ArrayDeque<>(4);
+
+        /** The steps that wait for an earlier one. Most calls never queue a step. */
+        private final Deque<Runnable> steps = new ArrayDeque<>(0);
 
         /**
          * The call's first request, kept until it is passed to the service. A server-streaming call
@@ -124,12 +125,17 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /** Authenticates the caller, and refuses a forbidden method before reading the request. */
         Dispatch<Q, A> start() {
-            isWaiting = true;
-            authorizer.authenticate(
-                    headers,
-                    this::refuse,
-                    () -> resume(() -> authorize(Optional.empty(), this::read)));
+            if (authorizer.authenticateAtOnce(headers)) {
+                enqueue(this::begin);
+            } else {
+                isWaiting = true;
+                authorizer.authenticate(headers, this::refuse, () -> resume(this::begin));
+            }
             return this;
+        }
+
+        private void begin() {
+            authorize(Optional.empty(), this::read);
         }
 
         private void read() {
@@ -151,24 +157,22 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         @Override
         public void onMessage(Q request) {
-            Runnable authorizeAndLimit =
-                    () -> authorize(Optional.of(request), () -> limit(request));
-            enqueue(() -> route(request, authorizeAndLimit));
+            enqueue(() -> route(request));
         }
 
-        private void route(Q request, Runnable then) {
+        private void route(Q request) {
             if (isHalfClosed) return;
             Target target =
                     port == Port.CLIENTS && !authorizer.isBound()
                             ? Router.targetOf(spec, request, headers)
                             : Target.NONE;
-            RightsSync.Listener locate =
-                    _ -> {
-                        router.locate(target).ifPresent(authorizer::setGroup);
-                        then.run();
-                    };
-            if (router.isUnknown(target)) catchUp(0, locate);
-            else locate.caughtUp(true);
+            if (router.isUnknown(target)) catchUp(0, _ -> admit(request, target));
+            else admit(request, target);
+        }
+
+        private void admit(Q request, Target target) {
+            router.locate(target).ifPresent(authorizer::setGroup);
+            authorize(Optional.of(request), () -> limit(request));
         }
 
         /**
@@ -178,8 +182,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
          */
         private void authorize(Optional<Q> request, Runnable then) {
             Verdict verdict = verdict(request);
-            if (verdict instanceof Verdict.Allowed || verdict instanceof Verdict.Rejected)
-                conclude(verdict, true, then);
+            if (verdict instanceof Verdict.Allowed) then.run();
+            else if (verdict instanceof Verdict.Rejected) conclude(verdict, true, then);
             else
                 catchUp(
                         request.map(RequestCost::bytesOf).orElse(0),
@@ -245,17 +249,21 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private void halfClose() {
             if (isHalfClosed) return;
             isHalfClosed = true;
-            serve();
-            call.toService(ServerCall.Listener::onHalfClose);
+            if (call.isStarted()) call.toService(ServerCall.Listener::onHalfClose);
+            else serve();
         }
 
-        /** Forwards the call or starts its service, then passes on the first request. Runs once. */
+        /** Forwards the call or starts its service, and passes on what has arrived. Runs once. */
         private void serve() {
             if (call.isStarted()) return;
             Optional<Q> request = first;
             if (type != MethodType.SERVER_STREAMING) first = Optional.empty();
-            call.start(() -> forward(request).orElseGet(this::startService));
-            request.ifPresent(its -> call.toService(service -> service.onMessage(its)));
+            call.start(
+                    () -> forward(request).orElseGet(this::startService),
+                    service -> {
+                        if (request.isPresent()) service.onMessage(request.get());
+                        if (isHalfClosed) service.onHalfClose();
+                    });
         }
 
         /** Forwards a client's call if another member must serve it. Never forwards a peer's. */
@@ -311,22 +319,23 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         @Override
         public void onCancel() {
-            end(ServerCall.Listener::onCancel);
+            if (end()) call.cancelled();
         }
 
         @Override
         public void onComplete() {
-            end(ServerCall.Listener::onComplete);
+            if (end()) call.completed();
         }
 
-        private void end(Consumer<ServerCall.Listener<Q>> event) {
-            if (isOver) return;
+        /** Frees what the call holds. Returns false if it had ended already. */
+        private boolean end() {
+            if (isOver) return false;
             isOver = true;
             steps.clear();
             first = Optional.empty();
             afterCatchUp = _ -> {};
             if (type != MethodType.UNARY) access.closed(this);
-            call.ended(event);
+            return true;
         }
 
         private void catchUp(int heldBytes, RightsSync.Listener then) {
@@ -349,7 +358,14 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void enqueue(Runnable step) {
-            steps.addLast(step);
+            if (isOver) return;
+            if (isRunning || isWaiting) {
+                steps.addLast(step);
+                return;
+            }
+            isRunning = true;
+            step.run();
+            isRunning = false;
             runSteps();
         }
 

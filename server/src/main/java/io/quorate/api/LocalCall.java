@@ -14,10 +14,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
 
-import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -59,7 +59,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** The number of responses from other threads that are on their way to the loop. */
     private final AtomicInteger inTransit = new AtomicInteger();
 
-    private final Queue<Q> requests = new ArrayDeque<>(1);
+    private Iterator<Q> requests = Collections.emptyIterator();
     private Optional<Listener<Q>> service = Optional.empty();
 
     /** The final status of an ended call, held back until the caller has read all responses. */
@@ -88,7 +88,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
 
     /** Starts the call with all its requests. The call may end before this method returns. */
     public void start(ServerCallHandler<Q, A> handler, Metadata headers, List<Q> all) {
-        requests.addAll(all);
+        requests = all.iterator();
         inContext(
                 () -> {
                     service = Optional.of(handler.startCall(this, headers));
@@ -99,17 +99,18 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     @Override
     public void request(int messages) {
         requested += messages;
-        if (!isDelivering && service.isPresent() && !requests.isEmpty()) inContext(this::deliver);
+        if (!isDelivering && service.isPresent() && requests.hasNext()) inContext(this::deliver);
     }
 
     /** Passes the service as many requests as it has asked for. Runs in the call's context. */
     private void deliver() {
         isDelivering = true;
         Listener<Q> listener = service.orElseThrow();
-        while (!isEnded && requested > 0 && !requests.isEmpty()) {
+        while (!isEnded && requested > 0 && requests.hasNext()) {
             requested--;
-            listener.onMessage(counted(requests.remove()));
-            if (!requests.isEmpty()) continue;
+            listener.onMessage(counted(requests.next()));
+            if (requests.hasNext()) continue;
+            requests = Collections.emptyIterator(); // The old iterator would keep them in memory.
             caller.sent();
             if (!isEnded) listener.onHalfClose();
         }
@@ -131,7 +132,8 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private void inContext(Runnable step) {
         boolean hasReturned = false;
         try {
-            context.run(step);
+            if (Context.current() == context) step.run();
+            else context.run(step);
             hasReturned = true;
         } finally {
             if (!hasReturned) close(Status.UNKNOWN, new Metadata());
@@ -168,7 +170,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** Ends the call. Tells the service in a later task, as it may be sending a response now. */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
-        requests.clear();
+        requests = Collections.emptyIterator();
         later(
                 () -> {
                     tracers.forEach(tracer -> tracer.streamClosed(status));
@@ -207,7 +209,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         isEnded = true;
         if (status.isOk() && mayCompleteAtOnce()) {
             caller.ended(Optional.empty());
-            toService(Listener::onComplete);
+            service.orElseThrow().onComplete();
             return;
         }
         // As in gRPC, a call counts toward the memory limits until its client reads the responses.

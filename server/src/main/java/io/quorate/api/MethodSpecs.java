@@ -191,11 +191,11 @@ public final class MethodSpecs {
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
-        if (isOfGrpc(method)) return read(method);
         String name = method.getFullMethodName();
         var row = (MethodSpec<Q>) BY_NAME.get(name);
-        if (row == null) throw new IllegalStateException(name + " has no row in MethodSpecs");
-        return row;
+        if (row != null) return row;
+        if (isOfGrpc(method)) return read(method);
+        throw new IllegalStateException(name + " has no row in MethodSpecs");
     }
 
     /** Whether a method belongs to gRPC's own health or reflection service. */

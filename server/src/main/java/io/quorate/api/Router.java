@@ -202,8 +202,10 @@ public final class Router {
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     <Q, A> ServerCallHandler<Q, A> handler(GroupId id, MethodDescriptor<Q, A> method) {
         String name = method.getFullMethodName();
-        ServerCallHandler<?, ?> handler = nodeHandlers.get(name);
-        if (handler == null) handler = hosted(id).handlers().get(name);
+        ServerCallHandler<?, ?> handler =
+                MethodSpecs.isOfGrpc(method)
+                        ? nodeHandlers.get(name)
+                        : hosted(id).handlers().get(name);
         if (handler != null) return (ServerCallHandler<Q, A>) handler;
         if (directory.get().find(id).flatMap(KeyspaceLocation::ring).isEmpty())
             errors(id).requireFirstGroup();

@@ -3,6 +3,7 @@ package io.quorate.api;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -62,17 +63,22 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return service.isPresent();
     }
 
-    /** {@code starter} starts the service, or throws a gRPC error that fails the call. */
-    void start(Supplier<Listener<Q>> starter) {
+    /**
+     * Starts the service, and passes it the events that have arrived so far. A gRPC error from
+     * {@code starter} or from the service fails the call.
+     */
+    void start(Supplier<Listener<Q>> starter, Consumer<Listener<Q>> arrived) {
         Context before = context.attach();
         try {
             service = Optional.of(starter.get());
+            if (missedReady && isReady()) ready();
+            arrived.accept(service.orElseThrow());
         } catch (StatusRuntimeException refusal) {
-            service = Optional.of(Responses.refuse(this, refusal));
+            if (service.isPresent()) refuseNow(refusal);
+            else service = Optional.of(Responses.refuse(this, refusal));
         } finally {
             context.detach(before);
         }
-        if (missedReady && isReady()) ready();
     }
 
     /**
@@ -89,7 +95,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     void ready() {
         usage.ifPresent(CallUsage::drained);
-        missedReady = service.isEmpty();
+        missedReady = service.isEmpty() && getMethodDescriptor().getType() != MethodType.UNARY;
         toService(Listener::onReady);
     }
 
@@ -102,9 +108,15 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return usage;
     }
 
-    /** Tells the service that the call has ended. The call no longer counts toward user limits. */
-    void ended(Consumer<Listener<Q>> event) {
-        toService(event);
+    /** Tells the service that the call was cancelled. It no longer counts toward user limits. */
+    void cancelled() {
+        toService(Listener::onCancel);
+        usage.ifPresent(CallUsage::ended);
+    }
+
+    /** As {@link #cancelled}, after the service has closed the call. That needs no context. */
+    void completed() {
+        if (service.isPresent()) service.get().onComplete();
         usage.ifPresent(CallUsage::ended);
     }
 

@@ -107,16 +107,25 @@ public final class CallAuthorizer {
                 : new CallAuditor(node, this).start(policy, call, headers, next);
     }
 
+    /** Reads the call's credential if that needs no waiting. If not, call {@link #authenticate}. */
+    public boolean authenticateAtOnce(Metadata headers) {
+        if (port == AccessControl.Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) return true;
+        if (areUsersOn() || mayMissUsers(headers)) return false;
+        credential = Authenticator.certificate(remote);
+        return true;
+    }
+
     /**
-     * Reads the call's credential. This method finishes at once, unless a token has to be verified
-     * or this member must first catch up with the leader.
+     * Whether the call has a credential, and this member is too new to know whether authentication
+     * is on. It must then catch up with the leader, or it might wrongly ignore the credential.
      */
+    private boolean mayMissUsers(Metadata headers) {
+        return !node.sync().hasCaughtUp() && headers.containsKey(AuthorizationHeader.KEY);
+    }
+
+    /** Reads the call's credential. It may have to verify a token, or catch up with the leader. */
     public void authenticate(
             Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {
-        if (port == AccessControl.Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) {
-            then.run();
-            return;
-        }
         Consumer<Credential> accept =
                 shown -> {
                     credential = shown;
@@ -130,14 +139,8 @@ public final class CallAuthorizer {
                         authenticator.read(
                                 header(headers), remote, permit.address(), refused, accept);
                 };
-        // A new member may not know yet that authentication is on. If the call has a credential,
-        // catch up with the leader first, so that the credential is not wrongly ignored.
-        boolean mayBeOn =
-                !areUsersOn()
-                        && !node.sync().hasCaughtUp()
-                        && headers.containsKey(AuthorizationHeader.KEY);
-        if (mayBeOn) node.sync().catchUp(_ -> read.run());
-        else read.run();
+        if (areUsersOn()) read.run();
+        else node.sync().catchUp(_ -> read.run());
     }
 
     private static Optional<String> header(Metadata headers) {

@@ -18,7 +18,10 @@ public final class CallMetrics {
 
     private record Method(String service, String name) {}
 
+    private record Unary(Counter handled, Timer duration) {}
+
     private final Meters meters;
+    private final Map<CallLabels, Unary> unary = new ConcurrentHashMap<>();
     private final Map<CallLabels, Counter> handled = new ConcurrentHashMap<>();
     private final Map<Method, Timer> durations = new ConcurrentHashMap<>();
     private final Map<String, Counter> rejections = new ConcurrentHashMap<>();
@@ -75,10 +78,14 @@ public final class CallMetrics {
 
     /** Counts a finished unary call, and records its duration. */
     public void handled(String service, String method, String code, long nanos) {
-        handled(service, method, code);
-        durations
-                .computeIfAbsent(new Method(service, method), this::duration)
-                .record(nanos, TimeUnit.NANOSECONDS);
+        Unary meters = unary.computeIfAbsent(new CallLabels(service, method, code), this::unary);
+        meters.handled().increment();
+        meters.duration().record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Unary unary(CallLabels ended) {
+        var method = new Method(ended.service(), ended.method());
+        return new Unary(counter(ended), durations.computeIfAbsent(method, this::duration));
     }
 
     public void commandRejected(String reason) {

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
 import io.quorate.core.NodeId;
@@ -31,8 +32,9 @@ import java.util.function.Supplier;
  */
 public final class NodeMetrics implements AutoCloseable {
 
+    private final CoarseClock clock = new CoarseClock();
     private final PrometheusMeterRegistry registry =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
     private final Meters meters = new Meters(registry);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final LogGrowthTracker logGrowth = new LogGrowthTracker();
@@ -159,6 +161,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** Records how long a replica took for one round of handling its queued inputs. */
     public void turnTook(long nanos) {
+        clock.update();
         turn.record(nanos, TimeUnit.NANOSECONDS);
         long now = System.nanoTime();
         if (logGrowth.isDue(now))
@@ -219,6 +222,7 @@ public final class NodeMetrics implements AutoCloseable {
     public String scrape() {
         scraped = Optional.of(source.get());
         try {
+            clock.update();
             meters.refreshTables();
             return registry.scrape();
         } finally {

@@ -279,7 +279,8 @@ public final class GrpcServers {
     private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
         return new UnauthenticatedLimiter(
                 (call, headers) ->
-                        MethodSpecs.of(call.getMethodDescriptor()).policy()
+                        access.rights().first().isEnabled()
+                                && MethodSpecs.of(call.getMethodDescriptor()).policy()
                                         == AccessPolicy.ACCESS_OPEN
                                 && access.isUnauthenticated(
                                         call,
@@ -293,7 +294,9 @@ public final class GrpcServers {
      */
     private static UnauthenticatedLimiter limiterOfEtcdApi(AccessControl access) {
         return new UnauthenticatedLimiter(
-                (call, headers) -> access.isUnauthenticated(call, EtcdApi.authorization(headers)),
+                (call, headers) ->
+                        access.rights().first().isEnabled()
+                                && access.isUnauthenticated(call, EtcdApi.authorization(headers)),
                 (call, headers, then) -> access.verify(call, EtcdApi.authorization(headers), then));
     }
 
