@@ -73,8 +73,9 @@ public final class TestDispatcher {
             List<ServerServiceDefinition> services,
             Optional<LeaderForwarder> forwarder) {
         EventLoop loop = new EmbeddedChannel().eventLoop();
-        var channels = new ForwardingChannels(loop, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
-        var members = new MemberForwarder(loop, channels, 1, new NodeId("n2"), () -> Members.NONE);
+        var channels =
+                new ForwardingChannels(loop, 1, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
+        var members = new MemberForwarder(channels, new NodeId("n2"), () -> Members.NONE);
         var router =
                 new Router(
                         () -> Directory.EMPTY,

@@ -16,7 +16,6 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.replica.api.Failure;
-import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.GroupHeader;
 
 import java.util.Optional;
@@ -60,34 +59,18 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     private Runnable onEnd = () -> {};
 
-    ForwardedCall(
-            EventLoop loop,
-            ServerCall<Q, A> client,
-            ForwardingChannels.Target target,
-            GrpcErrors failures,
-            long clusterId) {
-        this(
-                loop,
-                client,
-                target,
-                failures,
-                clusterId,
-                () -> failures.of(new Failure.NotLeader(Optional.of(target.leader()))));
-    }
-
     /**
      * Begins to forward a call to a member that need not be the leader. {@code unreachable} gives
      * the error if the call does not reach that member.
      */
     ForwardedCall(
-            EventLoop loop,
+            ForwardingChannels channels,
             ServerCall<Q, A> client,
             ForwardingChannels.Target target,
             GrpcErrors failures,
-            long clusterId,
             Supplier<StatusRuntimeException> unreachable) {
         this.unreachable = unreachable;
-        this.loop = loop;
+        this.loop = channels.loop;
         this.client = client;
         this.target = target;
         this.failures = failures;
@@ -98,8 +81,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         this.leader = target.channel().newCall(client.getMethodDescriptor(), options);
         this.connectTimer =
                 loop.schedule(this::checkConnected, CONNECT_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        var headers = new Metadata();
-        headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        Metadata headers = channels.newHeaders();
         GroupHeader.addTo(headers, failures.group().value());
         Permit.ofCall().addTo(headers);
         leader.start(this.new ResponseListener(), headers);

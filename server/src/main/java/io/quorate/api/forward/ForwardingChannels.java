@@ -47,18 +47,19 @@ public final class ForwardingChannels {
 
     private record CachedChannel(String address, Target target) {}
 
-    private final EventLoop loop;
-
+    final EventLoop loop;
+    private final long clusterId;
     private final ByteBufAllocator buffers;
     private final TlsDialler tls;
     private final Map<NodeId, CachedChannel> open = new TreeMap<>();
 
     /** {@code buffers} allocates memory for relaying the leader's responses to clients. */
-    public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers, TlsDialler tls) {
-        this.tls = tls;
+    public ForwardingChannels(
+            EventLoop loop, long clusterId, ByteBufAllocator buffers, TlsDialler tls) {
         this.loop = loop;
-
+        this.clusterId = clusterId;
         this.buffers = buffers;
+        this.tls = tls;
     }
 
     /** The channel to a leader; empty if this node cannot dial it. */
@@ -86,11 +87,16 @@ public final class ForwardingChannels {
         return new CachedChannel(to.address(), new Target(to.id(), channel));
     }
 
-    /** A channel to any node, for this node's own requests. Its calls carry the cluster id. */
-    public Optional<Channel> channelTo(NodeId node, String address, long clusterId) {
+    /** New headers for a call to another member. They hold only the cluster id. */
+    Metadata newHeaders() {
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
-        var naming = MetadataUtils.newAttachHeadersInterceptor(headers);
+        return headers;
+    }
+
+    /** A channel to any node, for this node's own requests. Its calls carry the cluster id. */
+    public Optional<Channel> channelTo(NodeId node, String address) {
+        var naming = MetadataUtils.newAttachHeadersInterceptor(newHeaders());
         Member.Suffrage any = Member.Suffrage.LEARNER;
         return to(new Member(node, address, OptionalLong.empty(), any, any))
                 .map(target -> ClientInterceptors.intercept(target.channel(), naming));

@@ -1,7 +1,7 @@
 package io.quorate.api.forward;
 
 import io.grpc.ServerCall;
-import io.netty.channel.EventLoop;
+import io.grpc.StatusRuntimeException;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.engine.Member;
 import io.quorate.replica.api.Failure;
@@ -20,26 +20,20 @@ import java.util.function.Supplier;
  */
 public final class LeaderForwarder {
 
-    private final EventLoop loop;
     private final ForwardingChannels channels;
     private final Supplier<Optional<Member>> otherLeader;
     private final GrpcErrors failures;
-    private final long clusterId;
     private final Set<ForwardedCall<?, ?>> streams = new LinkedHashSet<>();
     private boolean isStopping;
 
     /** {@code otherLeader} gives the group's leader, if it is known and is not this node. */
     public LeaderForwarder(
-            EventLoop loop,
             ForwardingChannels channels,
             Supplier<Optional<Member>> otherLeader,
-            GrpcErrors failures,
-            long clusterId) {
-        this.loop = loop;
+            GrpcErrors failures) {
         this.channels = channels;
         this.otherLeader = otherLeader;
         this.failures = failures;
-        this.clusterId = clusterId;
     }
 
     public boolean hasOtherLeader() {
@@ -51,7 +45,9 @@ public final class LeaderForwarder {
         if (isStopping || onlyReads(first)) return Optional.empty();
         Optional<ForwardingChannels.Target> leader = otherLeader.get().flatMap(channels::to);
         if (leader.isEmpty()) return Optional.empty();
-        var forwarded = new ForwardedCall<>(loop, call, leader.get(), failures, clusterId);
+        Supplier<StatusRuntimeException> unreachable =
+                () -> failures.of(new Failure.NotLeader(Optional.of(leader.get().leader())));
+        var forwarded = new ForwardedCall<>(channels, call, leader.get(), failures, unreachable);
         if (!forwarded.isUnary()) {
             streams.add(forwarded);
             forwarded.onEnd(() -> streams.remove(forwarded));

@@ -4,7 +4,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
-import io.netty.channel.EventLoop;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
@@ -17,12 +16,7 @@ import java.util.function.Supplier;
  * Forwards a call that names another member to that member's peer address. So a client with one
  * address can ask each member for its status or its snapshots. Runs on the event loop.
  */
-public record MemberForwarder(
-        EventLoop loop,
-        ForwardingChannels channels,
-        long clusterId,
-        NodeId self,
-        Supplier<Members> members) {
+public record MemberForwarder(ForwardingChannels channels, NodeId self, Supplier<Members> members) {
 
     public boolean isForOther(Metadata headers) {
         String requested = headers.get(MemberHeader.KEY);
@@ -45,8 +39,7 @@ public record MemberForwarder(
                         .find(member)
                         .flatMap(channels::to)
                         .orElseThrow(() -> unreachable(member));
-        return new ForwardedCall<>(
-                loop, call, target, ofGroup, clusterId, () -> unreachable(member));
+        return new ForwardedCall<>(channels, call, target, ofGroup, () -> unreachable(member));
     }
 
     private StatusRuntimeException unreachable(NodeId member) {

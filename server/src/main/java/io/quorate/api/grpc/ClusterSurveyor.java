@@ -139,9 +139,8 @@ final class ClusterSurveyor {
                         result::complete,
                         result::completeExceptionally,
                         () -> result.cancel(false));
-        long clusterId = node.links().self().clusterId();
         var stub =
-                GroupsGrpc.newStub(channels.channelTo(peer, address, clusterId).orElseThrow())
+                GroupsGrpc.newStub(channels.channelTo(peer, address).orElseThrow())
                         .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
         // Do not inherit the caller's deadline: a short one would make the peer seem down.
         Context.ROOT.run(() -> stub.list(ListGroupsRequest.getDefaultInstance(), observer));

@@ -63,14 +63,13 @@ final class GroupServices implements GroupCalls {
         EventLoop loop = node.loop();
         LocalGroups local = node.localGroups();
         GrpcErrors failures = context.failures();
-        long clusterId = context.headers().clusterId();
         Supplier<Optional<Member>> otherLeader = () -> node.links().otherLeader(group.engineView());
 
         description = new StatusBuilder(node.links(), context.headers(), group, local);
         pipelines = new Pipelines(context, loop, node.memory());
         maintenance = node.maintenance(this::withHeader, failures, group.snapshots(), () -> {});
         placement = new KeyspacePlacement(node, group, failures);
-        leaderForwarder = new LeaderForwarder(loop, channels, otherLeader, failures, clusterId);
+        leaderForwarder = new LeaderForwarder(channels, otherLeader, failures);
         leases = new LeasesService(context, group.state());
         var multiTxns =
                 new MultiTxns(
@@ -103,7 +102,7 @@ final class GroupServices implements GroupCalls {
 
         // Only the metadata group (group 1) gets the services below: users, roles, standby sites.
         Function<Member, Optional<Channel>> dial =
-                leader -> channels.channelTo(leader.id(), leader.address(), clusterId);
+                leader -> channels.channelTo(leader.id(), leader.address());
         var changes =
                 new AccountChanges(
                         loop, context, node.access(), () -> otherLeader.get().flatMap(dial));

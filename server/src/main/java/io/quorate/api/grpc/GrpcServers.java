@@ -46,7 +46,6 @@ import io.quorate.call.memory.UnauthenticatedLimiter;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.GrpcPeers;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.NodeCertificateCheck;
 import io.quorate.peer.PeerService;
 import io.quorate.replica.node.Mailboxes;
@@ -172,7 +171,9 @@ public final class GrpcServers {
         AccessControl access = context.access();
         scheduleEvery(AccessControl.TICK_MILLIS, access::tick);
         var tracing = new CallTracerFactory(context.calls());
-        channels = new ForwardingChannels(loop, memory.buffers(), tls.toPeers());
+        channels =
+                new ForwardingChannels(
+                        loop, links.self().clusterId(), memory.buffers(), tls.toPeers());
         peerService = new PeerService(links, mailboxes);
         var errors = new GrpcErrors(links.directory());
         var memoryLimiter = new MemoryLimiter(memory, errors, MethodSpecs::isReadOnly);
@@ -247,14 +248,11 @@ public final class GrpcServers {
     }
 
     private Router newRouter(List<ServerServiceDefinition> nodeServices) {
-        LocalNodeInfo self = context.links().self();
         LocalGroups local = context.localGroups();
         var members =
                 new MemberForwarder(
-                        loop,
                         channels,
-                        self.clusterId(),
-                        self.node(),
+                        context.links().self().node(),
                         () -> local.groups().getFirst().engineView().members());
         return new Router(
                 local::directory,

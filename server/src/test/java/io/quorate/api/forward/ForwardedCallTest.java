@@ -10,14 +10,18 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
 import io.quorate.peer.TestPeers;
+import io.quorate.replica.api.Failure;
 import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.TestEventLoop;
 import io.quorate.v1.ErrorReason;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** How a forwarded call ends: gRPC must free its buffers, and its client must learn the truth. */
@@ -75,16 +80,9 @@ final class ForwardedCallTest {
                         ends.add(status.asRuntimeException(trailers));
                     }
                 };
-        var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
         loop.run(
                 () -> {
-                    var relay =
-                            new ForwardedCall<>(
-                                    loop.loop,
-                                    client,
-                                    way,
-                                    new GrpcErrors(TestPeers.directory()),
-                                    1);
+                    var relay = forward(client);
                     relay.onHalfClose();
                     fromLeader.onClose(ofLeader.getStatus(), ofLeader.getTrailers());
                 });
@@ -93,18 +91,24 @@ final class ForwardedCallTest {
 
     private void assertAfterARequest(
             Consumer<ForwardedCall<PutRequest, PutResponse>> then, String... expected) {
-        var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
-        var failures = new GrpcErrors(TestPeers.directory());
         loop.run(
                 () -> {
-                    var relay =
-                            new ForwardedCall<>(
-                                    loop.loop, new RecordingServerCall(), way, failures, 1);
+                    var relay = forward(new RecordingServerCall());
                     toLeader.clear();
                     relay.onMessage(PutRequest.getDefaultInstance());
                     then.accept(relay);
                     assertEquals(List.of(expected), toLeader);
                 });
+    }
+
+    private ForwardedCall<PutRequest, PutResponse> forward(
+            ServerCall<PutRequest, PutResponse> client) {
+        var channels =
+                new ForwardingChannels(loop.loop, 1, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
+        var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
+        var failures = new GrpcErrors(TestPeers.directory());
+        var notLeader = new Failure.NotLeader(Optional.of(way.leader()));
+        return new ForwardedCall<>(channels, client, way, failures, () -> failures.of(notLeader));
     }
 
     /** Takes the calls in place of the channel, which therefore never connects. */

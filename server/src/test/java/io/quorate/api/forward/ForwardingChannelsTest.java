@@ -22,7 +22,8 @@ final class ForwardingChannelsTest {
     private final TestEventLoop loop = new TestEventLoop();
 
     private final ForwardingChannels line =
-            new ForwardingChannels(loop.loop, UnpooledByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
+            new ForwardingChannels(
+                    loop.loop, 1, UnpooledByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
 
     @AfterEach
     void stop() {

@@ -74,9 +74,9 @@ final class LeaderForwarderTest {
                         OptionalLong.empty(),
                         Member.Suffrage.VOTER,
                         Member.Suffrage.VOTER);
-        line = new ForwardingChannels(loop.loop, memory.buffers(), PlainPorts.DIALLER);
+        line = new ForwardingChannels(loop.loop, 1, memory.buffers(), PlainPorts.DIALLER);
         var failures = new GrpcErrors(TestPeers.directory());
-        forwarding = new LeaderForwarder(loop.loop, line, () -> Optional.of(member), failures, 1);
+        forwarding = new LeaderForwarder(line, () -> Optional.of(member), failures);
         var dispatcher =
                 TestDispatcher.of(
                         TestDispatcher.NOT_PAUSED,
