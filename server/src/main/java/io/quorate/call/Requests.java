@@ -28,11 +28,17 @@ public final class Requests {
         return Bytes.wrap(bytes.toByteArray());
     }
 
+    /** The most keys to read; a requested 0 means no limit. Throws a gRPC error if invalid. */
+    public static long limit(long requested) {
+        if (requested < 0) throw GrpcErrors.invalid("the limit is over 2^63");
+        return requested == 0 ? Long.MAX_VALUE : requested;
+    }
+
     /** Throws a gRPC error if the bounds, limit or content of a range are invalid. */
     public static void checkRange(RangeRequest request) {
         check(Limits.whyInvalidBound(bytes(request.getStart())));
         check(Limits.whyInvalidBound(bytes(request.getEnd())));
-        if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
+        var _ = limit(request.getLimit());
         if (request.getContent() == RangeContent.UNRECOGNIZED) {
             throw GrpcErrors.invalid("unknown range content " + request.getContentValue());
         }

@@ -3,6 +3,7 @@ package io.quorate.api.grpc;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.ring.RingKeyspaceService;
+import io.quorate.api.ring.RingRequests;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
@@ -12,16 +13,18 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.placement.Zones;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.StoreCapacity;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CreateKeyspaceRequest;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -70,9 +74,19 @@ final class KeyspacePlacement {
         return members.founders();
     }
 
-    /** Whether a member seems to be up. */
-    boolean isUp(NodeId member) {
-        return !peers.isDisconnected(member);
+    /** The replicas and settings of a new quorum keyspace. Throws a gRPC error if invalid. */
+    Route newRing(CreateKeyspaceRequest request, Members members) {
+        return RingRequests.newRoute(request, members, localGroups.zones(), this::requireRingTypes);
+    }
+
+    /** The ring that an alteration asks for; empty if the request alters only limits. */
+    Optional<Ring.Target> targetOf(AlterKeyspaceRequest request, int keyspace) {
+        Ring ring = ringOf(keyspace).orElseThrow(KeyspaceErrors::deleted);
+        if (!RingRequests.altersRing(request)) return Optional.empty();
+        Predicate<NodeId> isUp = member -> !peers.isDisconnected(member);
+        return Optional.of(
+                RingRequests.target(
+                        request, ring, this::placementMembers, localGroups.zones(), isUp));
     }
 
     /**
@@ -118,10 +132,6 @@ final class KeyspacePlacement {
                 .filter(home -> home.keyspace().id() == keyspace)
                 .findAny()
                 .flatMap(KeyspaceLocation::ring);
-    }
-
-    Zones zones() {
-        return localGroups.zones();
     }
 
     /**

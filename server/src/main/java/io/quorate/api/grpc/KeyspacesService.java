@@ -9,11 +9,9 @@ import io.quorate.api.ring.RingRequests;
 import io.quorate.auth.Permit;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
-import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
@@ -43,7 +41,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 
 final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
@@ -60,13 +57,9 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         if (request.getReplication() == Replication.QUORUM)
-            createOutsideFirstGroup(request, members -> newRing(request, members), responses);
+            createOutsideFirstGroup(
+                    request, members -> placement.newRing(request, members), responses);
         else change(Permit.ofCall(), creation(request), request.getContext(), responses);
-    }
-
-    private Route newRing(CreateKeyspaceRequest request, Members members) {
-        return RingRequests.newRoute(
-                request, members, placement.zones(), placement::requireRingTypes);
     }
 
     @Override
@@ -164,18 +157,11 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                 () -> {
                     placement.requireRingTypes("altering a quorum keyspace");
                     var command =
-                            new Command.AlterRing(limits, targetOf(request, limits.keyspace()));
+                            new Command.AlterRing(
+                                    limits, placement.targetOf(request, limits.keyspace()));
                     change(permit, command, request.getContext(), responses);
                 };
         group.names().catchUp(responses, alter);
-    }
-
-    private Optional<Ring.Target> targetOf(AlterKeyspaceRequest request, int keyspace) {
-        Ring ring = placement.ringOf(keyspace).orElseThrow(KeyspaceErrors::deleted);
-        if (!RingRequests.altersRing(request)) return Optional.empty();
-        Supplier<Members> members = placement::placementMembers;
-        return Optional.of(
-                RingRequests.target(request, ring, members, placement.zones(), placement::isUp));
     }
 
     @Override

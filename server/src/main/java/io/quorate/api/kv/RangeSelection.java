@@ -1,6 +1,7 @@
 package io.quorate.api.kv;
 
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.Requests;
 import io.quorate.core.command.Selection;
 import io.quorate.core.command.Selection.Direction;
 import io.quorate.core.command.Selection.Filter;
@@ -20,7 +21,7 @@ final class RangeSelection {
 
     /** The filter, order and limit of a request. Throws a gRPC error if they are invalid. */
     static Selection of(RangeRequest request, BooleanSupplier isWanted) {
-        long limit = limit(request.getLimit());
+        long limit = Requests.limit(request.getLimit());
         Filter filter =
                 filter(
                         request.getMinModRevision(),
@@ -34,12 +35,6 @@ final class RangeSelection {
         boolean isWhole = request.getContent() == RangeContent.RANGE_CONTENT_UNSPECIFIED;
         return new Selection(
                 filter, order, limit, isWhole ? Retained.WHOLE : Retained.WITHOUT_VALUE, isWanted);
-    }
-
-    /** The most keys to read; a requested 0 means no limit. Throws a gRPC error if invalid. */
-    static long limit(long requested) {
-        if (requested < 0) throw GrpcErrors.invalid("the limit is over 2^63");
-        return requested == 0 ? Long.MAX_VALUE : requested;
     }
 
     /** A filter from a request's revision bounds; 0 means none. Throws a gRPC error if invalid. */

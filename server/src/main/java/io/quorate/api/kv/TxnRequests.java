@@ -95,7 +95,7 @@ record TxnRequests(int keyspace) {
                 };
         return new Query(
                 keys,
-                RangeSelection.limit(read.getLimit()),
+                Requests.limit(read.getLimit()),
                 content(read.getContent(), read.getContentValue()),
                 RangeSelection.filter(
                         read.getMinModRevision(),

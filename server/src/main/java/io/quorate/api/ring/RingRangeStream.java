@@ -45,7 +45,7 @@ final class RingRangeStream {
         this.responseMemory = responseMemory;
         this.window = window;
         this.from = Requests.bytes(request.getStart());
-        this.limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
+        this.limit = Requests.limit(request.getLimit());
     }
 
     /** One key-value pair for each sibling of a key. */

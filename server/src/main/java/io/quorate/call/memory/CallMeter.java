@@ -80,6 +80,7 @@ public final class CallMeter extends ServerStreamTracer {
         return OF_CALL.get();
     }
 
+    /** The memory meter of the call that has this gRPC context. */
     public static CallMeter of(Context call) {
         return OF_CALL.get(call);
     }
