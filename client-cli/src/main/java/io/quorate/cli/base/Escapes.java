@@ -1,44 +1,41 @@
 package io.quorate.cli.base;
 
 import java.util.HexFormat;
+import java.util.function.Function;
 
 /** Decodes backslash escapes in quoted text: of a quote, a backslash, n, r, t and xNN. */
 public final class Escapes {
-
-    /** Thrown for an invalid escape sequence. */
-    public static final class Unknown extends Exception {
-        private static final long serialVersionUID = 1;
-
-        private Unknown(String message) {
-            super(message);
-        }
-    }
 
     /** What an escape stands for, and the index of the first character after the escape. */
     public record Read(String text, int end) {}
 
     private Escapes() {}
 
-    /** Reads an escape. {@code at} is the index after the backslash. */
-    public static Read read(String text, int at) throws Unknown {
+    /**
+     * Reads an escape. {@code at} is the index after the backslash. {@code error} makes the
+     * exception for an invalid escape from its message.
+     */
+    public static <E extends Exception> Read read(String text, int at, Function<String, E> error)
+            throws E {
         char c = at < text.length() ? text.charAt(at) : ' ';
         return switch (c) {
             case '"', '\'', '\\' -> new Read(String.valueOf(c), at + 1);
             case 'n' -> new Read("\n", at + 1);
             case 'r' -> new Read("\r", at + 1);
             case 't' -> new Read("\t", at + 1);
-            case 'x' -> hexadecimal(text, at + 1);
-            default -> throw new Unknown("unknown escape \\" + c);
+            case 'x' -> hexadecimal(text, at + 1, error);
+            default -> throw error.apply("unknown escape \\" + c);
         };
     }
 
-    private static Read hexadecimal(String text, int at) throws Unknown {
+    private static <E extends Exception> Read hexadecimal(
+            String text, int at, Function<String, E> error) throws E {
         int end = at + 2;
         try {
             int value = HexFormat.fromHexDigits(text, at, end);
             return new Read(Arguments.string(new byte[] {(byte) value}), end);
         } catch (IllegalArgumentException | IndexOutOfBoundsException none) {
-            throw new Unknown("\\x is not followed by two hexadecimal digits");
+            throw error.apply("\\x is not followed by two hexadecimal digits");
         }
     }
 }

@@ -94,13 +94,9 @@ final class PairFile {
                 bytes.write(c);
                 continue;
             }
-            try {
-                Escapes.Read escape = Escapes.read(field, at);
-                bytes.writeBytes(Arguments.bytes(escape.text()));
-                at = escape.end();
-            } catch (Escapes.Unknown unknown) {
-                throw wrong(line, unknown.getMessage());
-            }
+            Escapes.Read escape = Escapes.read(field, at, why -> wrong(line, why));
+            bytes.writeBytes(Arguments.bytes(escape.text()));
+            at = escape.end();
         }
         return Bytes.wrap(bytes.toByteArray());
     }

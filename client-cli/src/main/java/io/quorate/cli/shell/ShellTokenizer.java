@@ -88,13 +88,9 @@ final class ShellTokenizer {
                 take(c);
                 continue;
             }
-            try {
-                Escapes.Read escape = Escapes.read(text, at);
-                word.append(escape.text());
-                at = escape.end();
-            } catch (Escapes.Unknown unknown) {
-                throw new SyntaxException(unknown.getMessage());
-            }
+            Escapes.Read escape = Escapes.read(text, at, SyntaxException::new);
+            word.append(escape.text());
+            at = escape.end();
         }
     }
 

@@ -182,13 +182,9 @@ final class TxnTokenizer {
     }
 
     private void escaped() throws SyntaxException {
-        try {
-            Escapes.Read escape = Escapes.read(text, at);
-            word.append(escape.text());
-            at = escape.end();
-        } catch (Escapes.Unknown unknown) {
-            throw new SyntaxException(line, unknown.getMessage());
-        }
+        Escapes.Read escape = Escapes.read(text, at, why -> new SyntaxException(line, why));
+        word.append(escape.text());
+        at = escape.end();
     }
 
     private void endWord() {
