@@ -3,7 +3,6 @@ package io.quorate.cli.auth;
 import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Auth;
 import io.quorate.client.KvClient;
 
@@ -64,7 +63,7 @@ public final class AuthCommand extends CommandGroup {
         @Mixin private NewPasswordOptions password;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             report(client.auth().enable(password.read("root", this)), "users are on");
             noteUnlessJson(NEXT_STEPS);
             return ExitCode.DONE;
@@ -84,7 +83,7 @@ public final class AuthCommand extends CommandGroup {
     static final class Disable extends AccountsCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(client.auth().disable(), "users are off");
         }
     }
@@ -96,7 +95,7 @@ public final class AuthCommand extends CommandGroup {
     static final class Status extends Subcommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             Auth.Status status = client.auth().status();
             String roles = status.roles().isEmpty() ? "none" : String.join(", ", status.roles());
             String on = "users are on; you are " + status.user() + "; roles: " + roles;

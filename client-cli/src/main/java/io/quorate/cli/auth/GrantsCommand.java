@@ -19,13 +19,10 @@ import java.util.Set;
 import java.util.StringJoiner;
 
 /** The base of the commands that grant rights to a role or revoke them. */
-abstract class GrantsCommand extends AccountsCommand {
+abstract class GrantsCommand extends RoleCommand.OfRole {
 
     private static final List<Right> RIGHTS =
             Arrays.stream(Right.values()).filter(right -> right != Right.OTHER).toList();
-
-    @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
-    String role;
 
     @Parameters(
             index = "1",

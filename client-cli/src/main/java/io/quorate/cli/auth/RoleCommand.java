@@ -4,7 +4,6 @@ import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Grant;
 import io.quorate.client.KvClient;
@@ -38,17 +37,19 @@ import java.util.List;
         })
 public final class RoleCommand extends CommandGroup {
 
+    abstract static class OfRole extends AccountsCommand {
+        @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
+        String role;
+    }
+
     @Command(
             name = "add",
             description = "Adds a role without rights.",
             footer = {"", "Examples:", "  kvctl role add readers"})
-    static final class Add extends AccountsCommand {
-
-        @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
-        private String role;
+    static final class Add extends OfRole {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(client.roles().add(role), "added role " + role);
         }
     }
@@ -57,13 +58,10 @@ public final class RoleCommand extends CommandGroup {
             name = "delete",
             description = "Deletes a role, and takes it from its users.",
             footer = {"", "Examples:", "  kvctl role delete readers"})
-    static final class Delete extends AccountsCommand {
-
-        @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
-        private String role;
+    static final class Delete extends OfRole {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(client.roles().delete(role), "deleted role " + role);
         }
     }
@@ -81,7 +79,7 @@ public final class RoleCommand extends CommandGroup {
     static final class ListAll extends Subcommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             Roles.Listing all = client.roles().list();
             if (wantsJson()) return printJson(json -> fields(json, all));
             var table = new Table("ROLE", "GRANT");
@@ -89,7 +87,7 @@ public final class RoleCommand extends CommandGroup {
                 if (role.grants().isEmpty()) table.row(role.name(), "-");
                 role.grants().forEach(grant -> table.row(role.name(), GrantFormatter.words(grant)));
             }
-            table.print(streams);
+            table.print(streams());
             return ExitCode.DONE;
         }
 
@@ -131,7 +129,7 @@ public final class RoleCommand extends CommandGroup {
     static final class GrantRights extends GrantsCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             List<Grant> grants = grants();
             return report(client.roles().grant(role, grants), "has", grants);
         }
@@ -150,7 +148,7 @@ public final class RoleCommand extends CommandGroup {
     static final class RevokeRights extends GrantsCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             List<Grant> grants = grants();
             return report(client.roles().revoke(role, grants), "no longer has", grants);
         }

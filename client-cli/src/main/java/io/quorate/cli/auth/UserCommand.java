@@ -4,7 +4,6 @@ import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.client.KvClient;
 import io.quorate.client.Users;
@@ -82,7 +81,7 @@ public final class UserCommand extends CommandGroup {
         @Mixin private NewPasswordOptions password;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             String secret = password.read(user, this);
             return report(client.users().add(user, secret, roles), "added user " + user);
         }
@@ -95,7 +94,7 @@ public final class UserCommand extends CommandGroup {
     static final class Delete extends OfUser {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(client.users().delete(user), "deleted user " + user);
         }
     }
@@ -107,7 +106,7 @@ public final class UserCommand extends CommandGroup {
     static final class ListAll extends Subcommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             Users.Listing all = client.users().list();
             if (wantsJson()) return printJson(json -> fields(json, all));
             var table = new Table("USER", "ROLES", "PASSWORD", "KEYS");
@@ -115,9 +114,9 @@ public final class UserCommand extends CommandGroup {
                 String hasPassword = user.hasPassword() ? "yes" : "no";
                 table.row(user.name(), cell(user.roles()), hasPassword, cell(user.keyNames()));
             }
-            table.print(streams);
+            table.print(streams());
             for (String fingerprint : all.revokedCertificates()) {
-                streams.line("revoked certificate " + fingerprint);
+                streams().line("revoked certificate " + fingerprint);
             }
             return ExitCode.DONE;
         }
@@ -151,7 +150,7 @@ public final class UserCommand extends CommandGroup {
         @Mixin private NewPasswordOptions password;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             String secret = password.read(user, this);
             String done = (secret.isEmpty() ? "removed" : "changed") + " the password of " + user;
             return report(client.users().setPassword(user, secret), done);
@@ -171,7 +170,7 @@ public final class UserCommand extends CommandGroup {
     static final class SignOut extends OfUser {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(client.users().signOut(user), "signed out " + user);
         }
     }
@@ -186,7 +185,7 @@ public final class UserCommand extends CommandGroup {
         private String role;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(client.users().grantRole(user, role), user + " has the role " + role);
         }
     }
@@ -201,7 +200,7 @@ public final class UserCommand extends CommandGroup {
         private String role;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(
                     client.users().revokeRole(user, role),
                     user + " no longer has the role " + role);
@@ -222,7 +221,7 @@ public final class UserCommand extends CommandGroup {
     static final class CreateKey extends OfKey {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             Users.NewKey key = client.users().createKey(user, name);
             return report(key.change(), key.secret(), json -> json.field("api_key", key.secret()));
         }
@@ -235,7 +234,7 @@ public final class UserCommand extends CommandGroup {
     static final class DeleteKey extends OfKey {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return report(
                     client.users().deleteKey(user, name),
                     "deleted the key " + name + " of " + user);

@@ -2,7 +2,6 @@ package io.quorate.cli.auth;
 
 import io.quorate.cli.base.UserCertificate;
 import io.quorate.cli.output.FileErrors;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
@@ -37,7 +36,7 @@ final class UserRevokeCertCommand extends AccountsCommand {
     private String certificate;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         String digits = certificate.replace(":", "").toLowerCase(Locale.ROOT);
         String fingerprint =
                 digits.matches("[0-9a-f]{64}") ? digits : fingerprint(Path.of(certificate));

@@ -8,7 +8,6 @@ import io.quorate.cli.base.TempFileName;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 
@@ -106,14 +105,14 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (wantsUpToDate && action == Action.status)
             throw usageError("only 'save' takes --up-to-date");
         if (allowsTorn && action == Action.status)
             throw usageError("only 'save' takes --allow-torn");
         if (action == Action.status) return status();
         if (!isStream()) return save(client);
-        if (streams.outIsTerminal())
+        if (streams().outIsTerminal())
             throw usageError("a backup is not text: send it to a file or a pipe");
         return save(client, Optional.empty());
     }

@@ -2,7 +2,6 @@ package io.quorate.cli.base;
 
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
@@ -27,7 +26,7 @@ public abstract class Subcommand extends KvctlCommand {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Does the command's work, and returns the exit code. */
-    protected abstract int run(KvClient client, Streams streams) throws IOException;
+    protected abstract int run(KvClient client) throws IOException;
 
     @Override
     public Set<SharedOption> uses() {
@@ -59,7 +58,7 @@ public abstract class Subcommand extends KvctlCommand {
         Clients clients = context().clients;
         KvClient client = orUsageError(this::openClient);
         interruption().onInterrupt(() -> clients.abort(client));
-        int code = run(withQuorum(client), streams());
+        int code = run(withQuorum(client));
         streams().flush();
         clients.release(client);
         return code;
@@ -101,6 +100,11 @@ public abstract class Subcommand extends KvctlCommand {
     public final int refuse(String reason, String why) {
         printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    /** Like {@link #refuse}, but the message also says that nothing was changed. */
+    public final int refuseUnchanged(String reason, String why) {
+        return refuse(reason, why + "; nothing was changed");
     }
 
     /** Prints an error with the given outcome on standard error, in the requested format. */

@@ -9,7 +9,6 @@ import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Batching;
 import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
@@ -148,7 +147,7 @@ public final class BenchCommand extends Subcommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (verb != Verb.get) rejectOptions("on 'bench " + verb + "'", "--no-load");
         if (verb == Verb.load)
             rejectOptions("on 'bench load'", "--clients", "--seconds", "--warmup");

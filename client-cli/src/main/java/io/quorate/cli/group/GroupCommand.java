@@ -4,7 +4,6 @@ import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.member.MemberWriteQuorumCommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.GroupView;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.cli.status.StatusCommand;
@@ -48,14 +47,14 @@ public final class GroupCommand extends CommandGroup {
         private String name;
 
         /** Runs the command with a client of the named group, and returns the exit code. */
-        abstract int run(GroupView group, KvClient there, Streams streams) throws IOException;
+        abstract int run(GroupView group, KvClient there) throws IOException;
 
         @Override
-        protected final int run(KvClient client, Streams streams) throws IOException {
+        protected final int run(KvClient client) throws IOException {
             int number =
                     name.matches("[0-9]{1,9}") ? Integer.parseInt(name) : client.groups().of(name);
             for (GroupView group : GroupView.require(client, globals().endpoints())) {
-                if (group.number() == number) return run(group, client.inGroup(number), streams);
+                if (group.number() == number) return run(group, client.inGroup(number));
             }
             String why = "there is no consensus group " + name + ". See 'kvctl group list'";
             return refuse("NO_GROUP", why);
@@ -77,12 +76,12 @@ public final class GroupCommand extends CommandGroup {
     static final class ListAll extends Subcommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             List<GroupView> groups = GroupView.require(client, globals().endpoints());
             if (wantsJson()) {
                 for (GroupView group : groups) printJson(group::fields);
             } else {
-                GroupView.print(groups, streams);
+                GroupView.print(groups, streams());
             }
             return ExitCode.DONE;
         }
@@ -102,7 +101,7 @@ public final class GroupCommand extends CommandGroup {
     static final class Describe extends OfGroup {
 
         @Override
-        int run(GroupView group, KvClient there, Streams streams) throws IOException {
+        int run(GroupView group, KvClient there) throws IOException {
             MemberStatuses cluster = MemberStatuses.fetch(there, globals().endpoints());
             int writeQuorum = cluster.mostUpToDate().map(MemberStatus::writeQuorum).orElse(0);
             if (wantsJson()) {
@@ -113,10 +112,10 @@ public final class GroupCommand extends CommandGroup {
                             StatusCommand.members(json, cluster);
                         });
             }
-            GroupView.print(List.of(group), streams);
-            streams.line("");
-            StatusCommand.table(cluster).print(streams);
-            MemberWriteQuorumCommand.print(writeQuorum, streams);
+            GroupView.print(List.of(group), streams());
+            streams().line("");
+            StatusCommand.table(cluster).print(streams());
+            MemberWriteQuorumCommand.print(writeQuorum, streams());
             return ExitCode.DONE;
         }
     }
@@ -144,7 +143,7 @@ public final class GroupCommand extends CommandGroup {
         private String successor;
 
         @Override
-        int run(GroupView group, KvClient there, Streams streams) throws IOException {
+        int run(GroupView group, KvClient there) throws IOException {
             return TransferLeaderCommand.transfer(this, there, successor);
         }
     }

@@ -2,7 +2,6 @@ package io.quorate.cli.group;
 
 import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 import io.quorate.client.TransferResult;
 
@@ -34,7 +33,7 @@ public final class TransferLeaderCommand extends Subcommand {
     private String name;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         return transfer(this, client, name);
     }
 

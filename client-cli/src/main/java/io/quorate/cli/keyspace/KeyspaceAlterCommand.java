@@ -3,7 +3,6 @@ package io.quorate.cli.keyspace;
 import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.RingOptions;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.RingAlteration;
@@ -65,7 +64,7 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
     private boolean waits;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         rejectEmpty("--replicas", replicas);
         var ring =
                 new RingAlteration(

@@ -3,7 +3,6 @@ package io.quorate.cli.keyspace;
 import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -49,7 +48,7 @@ public final class KeyspaceCommand extends CommandGroup {
     static final class ListAll extends Subcommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             for (Keyspace keyspace : client.keyspaces().list().keyspaces()) {
                 print(keyspace.name(), json -> KeyspaceFormatter.fields(json, keyspace));
             }
@@ -64,7 +63,7 @@ public final class KeyspaceCommand extends CommandGroup {
     static final class Describe extends NamedKeyspaceCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             KeyspaceResult result = client.keyspaces().describe(name);
             KeyspaceFormatter.print(this, result);
             Optional<Ring> ring = result.keyspace().ring().filter(it -> !it.awaited().isEmpty());
@@ -73,7 +72,7 @@ public final class KeyspaceCommand extends CommandGroup {
                     ring.get().target().isPresent() && ring.get().leaving().isEmpty()
                             ? "replace them, or alter the keyspace to do without them."
                             : "see 'kvctl keyspace recover " + name + "'.";
-            streams.line("Start the nodes that it waits for. If they are lost, " + advice);
+            streams().line("Start the nodes that it waits for. If they are lost, " + advice);
             return ExitCode.DONE;
         }
     }
@@ -85,7 +84,7 @@ public final class KeyspaceCommand extends CommandGroup {
     static final class Delete extends NamedKeyspaceCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             KeyspaceResult result = client.keyspaces().delete(name);
             long keys = result.keyspace().keys();
             String text = "deleted, with " + (keys == 1 ? "1 key" : keys + " keys");

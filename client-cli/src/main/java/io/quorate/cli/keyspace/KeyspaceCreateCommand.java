@@ -1,7 +1,6 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.RingOptions;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
@@ -71,7 +70,7 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
     @Mixin private KeyspaceOptions options;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         KeyspaceResult result = create(client.keyspaces());
         return print(
                 KeyspaceFormatter.describe(result.keyspace()),

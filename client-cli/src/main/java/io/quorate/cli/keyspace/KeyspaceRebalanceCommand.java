@@ -6,7 +6,6 @@ import io.quorate.cli.keyspace.RebalancePlan.Move;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.QuorumFormatter;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
@@ -45,7 +44,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     private boolean applies;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         List<Keyspace> rings =
                 client.keyspaces().list().keyspaces().stream()
                         .filter(its -> its.ring().isPresent())
@@ -58,10 +57,10 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                     && ring.leaving().isEmpty()
                     && zones.keySet().containsAll(ring.replicas())) continue;
             String why = "the replicas of " + keyspace.name() + " are still changing";
-            return refuse("CHANGE_IN_PROGRESS", why + "; nothing was changed");
+            return refuseUnchanged("CHANGE_IN_PROGRESS", why);
         }
         List<Move> plan = RebalancePlan.of(rings, zones);
-        if (!wantsJson()) print(plan, streams);
+        if (!wantsJson()) print(plan);
         for (Move move : applies ? plan : List.<Move>of()) {
             var alteration = RingAlteration.NONE.withReplicas(move.to());
             KeyspaceResult begun =
@@ -70,7 +69,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
             KeyspaceResult moved = new AlterationWait(this, client).until(begun);
             if (wasInterrupted()) return Interruption.EXIT_CODE;
             if (!wantsJson()) KeyspaceFormatter.print(this, moved);
-            streams.flush();
+            streams().flush();
         }
         if (wantsJson()) printJson(json -> fields(json, plan));
         return ExitCode.DONE;
@@ -89,15 +88,15 @@ final class KeyspaceRebalanceCommand extends Subcommand {
         return zones;
     }
 
-    private void print(List<Move> plan, Streams streams) throws IOException {
+    private void print(List<Move> plan) throws IOException {
         for (Move move : plan) {
             String from = QuorumFormatter.all(without(move.from(), move.to()));
             String to = QuorumFormatter.all(without(move.to(), move.from()));
-            streams.line(move.keyspace().name() + ": from " + from + " to " + to);
+            streams().line(move.keyspace().name() + ": from " + from + " to " + to);
         }
-        if (plan.isEmpty()) streams.line("The quorum keyspaces are balanced.");
-        else if (!applies) streams.line("Nothing was changed. To go on, add --apply.");
-        streams.flush();
+        if (plan.isEmpty()) streams().line("The quorum keyspaces are balanced.");
+        else if (!applies) streams().line("Nothing was changed. To go on, add --apply.");
+        streams().flush();
     }
 
     private static List<String> without(List<String> members, List<String> others) {

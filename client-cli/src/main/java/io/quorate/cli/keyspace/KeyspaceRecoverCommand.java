@@ -33,13 +33,13 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
     private boolean accepts;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         RecoveryResult result =
                 accepts
                         ? client.keyspaces().recoverWithDataLoss(name)
                         : client.keyspaces().checkRecovery(name);
         if (wantsJson()) printJson(json -> fields(json, result));
-        else print(result, streams);
+        else print(result, streams());
         return accepts || result.givenUp().isEmpty()
                 ? ExitCode.DONE
                 : ExitCode.NOT_FOUND_OR_REFUSED;

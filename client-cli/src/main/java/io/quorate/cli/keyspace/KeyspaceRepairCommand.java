@@ -3,7 +3,6 @@ package io.quorate.cli.keyspace;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.QuorumFormatter;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 import io.quorate.client.RepairResult;
 
@@ -26,7 +25,7 @@ import java.io.IOException;
 final class KeyspaceRepairCommand extends NamedKeyspaceCommand {
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         RepairResult result = client.keyspaces().repair(name);
         print(name + ": " + words(result), json -> fields(json, result));
         return result.agree() ? ExitCode.DONE : ExitCode.UNREACHABLE;

@@ -7,7 +7,6 @@ import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.HeaderFormatter;
 import io.quorate.cli.output.ProgressLine;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.DeleteResult;
@@ -88,7 +87,7 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         Keys unwanted = named.keys();
         if (seen.context().isPresent()) {
             rejectOptions("with --seen", "--r");

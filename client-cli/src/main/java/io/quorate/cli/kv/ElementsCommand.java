@@ -2,7 +2,6 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.HeaderFormatter;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Header;
 import io.quorate.client.Kv;
@@ -78,7 +77,7 @@ public abstract class ElementsCommand extends KvCommand {
         }
 
         @Override
-        protected int run(Kv store, Streams streams) throws IOException {
+        protected int run(Kv store) throws IOException {
             if (ttl.filter(Duration::isZero).isPresent())
                 throw usageError("--ttl must be 1s to 720h");
             return update(
@@ -106,7 +105,7 @@ public abstract class ElementsCommand extends KvCommand {
         }
 
         @Override
-        protected int run(Kv store, Streams streams) throws IOException {
+        protected int run(Kv store) throws IOException {
             return update(store, Update.Remove::new, "removed");
         }
     }

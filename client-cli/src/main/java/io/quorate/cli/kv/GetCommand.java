@@ -1,12 +1,10 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.HeaderFormatter;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.ConflictException;
@@ -15,11 +13,9 @@ import io.quorate.client.GetResult;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
-import io.quorate.client.QuorumOptions;
 import io.quorate.client.Siblings;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -52,7 +48,7 @@ import java.util.StringJoiner;
             "  kvctl get --session mine greeting           at least what this session has seen",
             "  kvctl get --explain greeting                also say how fresh the answer is"
         })
-public final class GetCommand extends KvCommand {
+public final class GetCommand extends ReadCommand {
 
     @Parameters(arity = "1..*", paramLabel = "KEY", description = "The key, or several.")
     private List<String> keys;
@@ -66,20 +62,13 @@ public final class GetCommand extends KvCommand {
                     "Say on standard error which member answered, and how fresh the answer is.")
     private boolean explain;
 
-    @Mixin private ReadQuorumOptions readQuorum;
-
-    @Override
-    protected QuorumOptions quorum() {
-        return readQuorum.over(QuorumOptions.DEFAULT);
-    }
-
     @Override
     public Set<SharedOption> uses() {
         return EnumSet.allOf(SharedOption.class);
     }
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         if (isSeveral()) rejectOptions("with several keys", "--raw");
         int code = ExitCode.DONE;
         Optional<Header> firstRead = Optional.empty();
@@ -89,10 +78,9 @@ public final class GetCommand extends KvCommand {
                         firstRead.isPresent() ? asOf(firstRead.get(), key) : store.get(key);
                 if (firstRead.isEmpty()) explain(result.header());
                 if (result.header().quorum().isEmpty()) firstRead = Optional.of(result.header());
-                if (!printResult(key, result, streams))
-                    code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
+                if (!printResult(key, result)) code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
             } catch (ConflictException conflict) {
-                printSiblings(key, conflict.siblings(), streams);
+                printSiblings(key, conflict.siblings());
                 if (!isSet(conflict.siblings())) code = ExitCode.CONFLICT;
             }
         }
@@ -103,7 +91,7 @@ public final class GetCommand extends KvCommand {
         if (explain) streams().error(HeaderFormatter.describe(header));
     }
 
-    private void printSiblings(Bytes key, Siblings found, Streams streams) throws IOException {
+    private void printSiblings(Bytes key, Siblings found) throws IOException {
         explain(found.header());
         if (wantsJson()) {
             printJson(
@@ -114,9 +102,9 @@ public final class GetCommand extends KvCommand {
                                     .header(found.header()));
             return;
         }
-        for (Bytes value : found.values()) streams.line(Text.pair(key, value));
+        for (Bytes value : found.values()) streams().line(Text.pair(key, value));
         if (isSet(found)) return;
-        streams.flush();
+        streams().flush();
         String what =
                 "the key '" + Text.escaped(key) + "' has " + found.values().size() + " values";
         printNote(what + ". Merge them with '" + resolveCommand(key, found) + "'.");
@@ -151,20 +139,20 @@ public final class GetCommand extends KvCommand {
     }
 
     /** Prints the result of a get, and returns whether the key exists. */
-    private boolean printResult(Bytes key, GetResult result, Streams streams) throws IOException {
+    private boolean printResult(Bytes key, GetResult result) throws IOException {
         if (wantsJson()) printJson(json -> fields(json, key, result));
-        else if (result.kv().isPresent()) print(result.kv().get(), streams);
+        else if (result.kv().isPresent()) print(result.kv().get());
         else printNotFound(key, result.header());
         return result.kv().isPresent();
     }
 
-    private void print(KeyValue kv, Streams streams) throws IOException {
+    private void print(KeyValue kv) throws IOException {
         if (isSeveral()) {
-            streams.line(Text.pair(kv.key(), kv.value()));
+            streams().line(Text.pair(kv.key(), kv.value()));
             return;
         }
-        streams.write(kv.value().toArray());
-        if (!raw) streams.write(new byte[] {'\n'});
+        streams().write(kv.value().toArray());
+        if (!raw) streams().write(new byte[] {'\n'});
     }
 
     private void fields(Json json, Bytes key, GetResult result) {

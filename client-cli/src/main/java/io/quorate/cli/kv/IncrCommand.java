@@ -1,7 +1,7 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
 import io.quorate.client.ConflictException;
@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -72,7 +73,7 @@ public final class IncrCommand extends WriteCommand {
     }
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         do {
             // A stale read is harmless here: the compare-and-set fails, and the loop retries.
@@ -82,13 +83,16 @@ public final class IncrCommand extends WriteCommand {
                 return report(counted.sum(), counted.header());
             }
             Optional<KeyValue> found = read.get().kv();
+            OptionalLong before =
+                    found.map(kv -> RingWrites.number(kv.value())).orElse(OptionalLong.of(0));
+            if (before.isEmpty())
+                return refuseUnchanged(
+                        "NOT_A_NUMBER", "the value is not a whole number of 64 bits");
             long sum;
             try {
-                sum = Math.addExact(found.map(IncrCommand::number).orElse(0L), addend);
-            } catch (NumberFormatException other) {
-                return reject("NOT_A_NUMBER", "the value is not a whole number of 64 bits");
+                sum = Math.addExact(before.getAsLong(), addend);
             } catch (ArithmeticException overflow) {
-                return reject("OVERFLOW", "the sum does not fit into 64 bits");
+                return refuseUnchanged("OVERFLOW", "the sum does not fit into 64 bits");
             }
             Optional<TxnResult> done =
                     compareAndSet(found, sum).map(store::txn).filter(TxnResult::succeeded);
@@ -112,10 +116,6 @@ public final class IncrCommand extends WriteCommand {
 
     private int report(long sum, Header header) throws IOException {
         return print(Long.toString(sum), json -> json.field("sum", sum).header(header));
-    }
-
-    private static long number(KeyValue kv) {
-        return Long.parseLong(kv.value().text().orElse("").strip());
     }
 
     /**
@@ -147,9 +147,5 @@ public final class IncrCommand extends WriteCommand {
             if (why.reason() != Reason.LEASE_NOT_FOUND) throw why;
             return Duration.ZERO;
         }
-    }
-
-    private int reject(String reason, String why) {
-        return refuse(reason, why + "; nothing was changed");
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.cli.kv;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Consistency;
 import io.quorate.client.DoneException;
 import io.quorate.client.Kv;
@@ -29,7 +28,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     private KvClient client;
 
     /** Does the command's work, and returns the exit code. */
-    protected abstract int run(Kv store, Streams streams) throws IOException;
+    protected abstract int run(Kv store) throws IOException;
 
     /** Lets a subclass add request options to the client. */
     KvClient configure(KvClient client) {
@@ -68,11 +67,11 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     @Override
-    protected final int run(KvClient plain, Streams streams) throws IOException {
+    protected final int run(KvClient plain) throws IOException {
         client = configure(plain);
         if (!session.isNamed()) {
             if (session.hasGuarantees()) throw usageError("--guarantees needs --session FILE");
-            return run((Kv) client, streams);
+            return run((Kv) client);
         }
         if (!client.options().consistency().equals(Consistency.LINEARIZABLE)) {
             throw usageError(
@@ -82,7 +81,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         Session open = orUsageError(() -> session.open(client));
         int code;
         try {
-            code = run(open, streams);
+            code = run(open);
         } catch (KvException | IOException failed) {
             saveSession(open, failed);
             throw failed;

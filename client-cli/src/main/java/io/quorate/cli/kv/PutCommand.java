@@ -130,7 +130,7 @@ public final class PutCommand extends WriteCommand {
     }
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         if (ttl.isPresent() && lease != 0) throw usageError("give either --lease or --ttl");
         if (ttl.filter(Duration::isZero).isPresent() && isTransaction()) {
             throw usageError("--ttl must be 1s to 720h");
@@ -139,10 +139,10 @@ public final class PutCommand extends WriteCommand {
         if (isTransaction() || lease != 0) {
             rejectOptions("on a put that needs a consensus keyspace", "--seen");
         }
-        if (file.isPresent()) return putAll(store, pairs(file.get(), streams), streams);
+        if (file.isPresent()) return putAll(store, pairs(file.get()));
         if (key.isEmpty()) throw usageError("Missing required parameters: 'KEY', 'VALUE'");
         if (value.isEmpty()) throw usageError("Missing required parameter: 'VALUE'");
-        Txn.Put put = put(bytes(key.get()), value(value.get(), streams));
+        Txn.Put put = put(bytes(key.get()), value(value.get(), streams()));
         if (isTransaction()) return putIf(store, put);
         return reportStored(putPlain(store, put.key(), put.value()).header(), Optional.empty());
     }
@@ -208,11 +208,11 @@ public final class PutCommand extends WriteCommand {
         return ExitCode.DONE;
     }
 
-    private PairFile pairs(Path path, Streams streams) throws IOException {
+    private PairFile pairs(Path path) throws IOException {
         if (key.isPresent()) throw usageError("give either KEY VALUE or --file");
         rejectOptions("with --file", "--if-absent", "--if-revision", "--prev");
         try {
-            if (path.toString().equals("-")) return PairFile.read("standard input", streams.in());
+            if (path.toString().equals("-")) return PairFile.read("standard input", streams().in());
             FileErrors.checkIsNoDirectory(path);
             try (InputStream in = Files.newInputStream(path)) {
                 return PairFile.read(path.toString(), in);
@@ -227,19 +227,18 @@ public final class PutCommand extends WriteCommand {
         }
     }
 
-    private int putAll(Kv store, PairFile pairs, Streams streams) throws IOException {
+    private int putAll(Kv store, PairFile pairs) throws IOException {
         for (String warning : pairs.warnings()) {
             String text = "kvctl put: " + warning + ". For a spreadsheet, use 'kvctl import'.";
-            streams.error(wantsJson() ? Json.of(json -> json.field("warning", warning)) : text);
+            streams().error(wantsJson() ? Json.of(json -> json.field("warning", warning)) : text);
         }
         var writes = new WriteBatcher(store);
         Optional<Header> last;
-        try (var _ = ProgressLine.show(streams, "put", writes::count)) {
+        try (var _ = ProgressLine.show(streams(), "put", writes::count)) {
             pairs.forEach((name, content) -> writes.put(put(name, content)));
             last = writes.flush();
         } catch (KvException ended) {
-            if (writes.count() == 0 && lease == 0)
-                return putInRing(store, ringAfter(ended), pairs, streams);
+            if (writes.count() == 0 && lease == 0) return putInRing(store, ringAfter(ended), pairs);
             if (writes.count() == 0) throw ended;
             return reportPartial("the first " + writes.count() + " pairs are stored", ended);
         }
@@ -253,14 +252,14 @@ public final class PutCommand extends WriteCommand {
                 });
     }
 
-    private int putInRing(Kv store, Ring ring, PairFile pairs, Streams streams) throws IOException {
+    private int putInRing(Kv store, Ring ring, PairFile pairs) throws IOException {
         if (ring.conflict() == QuorumSettings.Conflict.COUNTER) {
             rejectOptions("on counters", "--ttl");
             pairs.forEach(this::checkIsNumber);
         }
         var writes = new RingWrites(store, client(), ring);
         var batches = new RingPairs(writes, ttl.orElse(Duration.ZERO));
-        try (var _ = ProgressLine.show(streams, "put", writes::count)) {
+        try (var _ = ProgressLine.show(streams(), "put", writes::count)) {
             pairs.forEach(batches::add);
             batches.flush();
         } catch (KvException ended) {

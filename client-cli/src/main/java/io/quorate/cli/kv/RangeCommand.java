@@ -1,17 +1,14 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.CountResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
-import io.quorate.client.QuorumOptions;
 import io.quorate.client.RangePage;
 import io.quorate.client.RangeQuery;
 
@@ -54,7 +51,7 @@ import java.util.Set;
             "  kvctl range --prefix user/ --min-mod-revision 1000   changed since then",
             "  kvctl range --count --prefix user/   how many keys begin with user/"
         })
-public final class RangeCommand extends KvCommand {
+public final class RangeCommand extends ReadCommand {
 
     @Option(
             names = "--prefix",
@@ -91,20 +88,13 @@ public final class RangeCommand extends KvCommand {
 
     @Mixin private RangeOptions options;
 
-    @Mixin private ReadQuorumOptions readQuorum;
-
-    @Override
-    protected QuorumOptions quorum() {
-        return readQuorum.over(QuorumOptions.DEFAULT);
-    }
-
     @Override
     public Set<SharedOption> uses() {
         return EnumSet.allOf(SharedOption.class);
     }
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         if (keysOnly && countOnly) throw usageError("give either --keys-only or --count");
         RangeQuery query = orUsageError(this::query);
         if (countOnly) {
@@ -119,13 +109,13 @@ public final class RangeCommand extends KvCommand {
         try (var pages = store.pages(query)) {
             while (pages.hasNext()) {
                 RangePage page = pages.next();
-                for (KeyValue kv : page.kvs()) streams.line(line(kv));
+                for (KeyValue kv : page.kvs()) streams().line(line(kv));
                 printed += page.kvs().size();
                 more |= page.more();
             }
         }
-        streams.flush();
-        if (more && streams.errIsTerminal()) {
+        streams().flush();
+        if (more && streams().errIsTerminal()) {
             printNote("there are more keys than the " + printed + " shown.");
         }
         return ExitCode.DONE;

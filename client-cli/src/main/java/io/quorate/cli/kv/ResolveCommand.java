@@ -3,7 +3,6 @@ package io.quorate.cli.kv;
 import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.HeaderFormatter;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Header;
 import io.quorate.client.KeyContext;
@@ -60,9 +59,9 @@ public final class ResolveCommand extends KvCommand {
     }
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         if (seen.context().isPresent()) rejectOptions("with --seen", "--r", "--repair");
-        Bytes merged = PutCommand.value(value, streams);
+        Bytes merged = PutCommand.value(value, streams());
         Header stored = put(store, bytes(key), merged).header();
         return print("stored" + HeaderFormatter.ofWrite(stored), json -> json.header(stored));
     }

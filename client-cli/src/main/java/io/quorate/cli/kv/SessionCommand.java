@@ -3,7 +3,6 @@ package io.quorate.cli.kv;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 import io.quorate.client.Token;
 import io.quorate.client.core.Floors;
@@ -69,7 +68,7 @@ public final class SessionCommand extends Subcommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if ((action == Action.merge) != second.isPresent()) {
             throw usageError("show takes one session, and merge takes two");
         }

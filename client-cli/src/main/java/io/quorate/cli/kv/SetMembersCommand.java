@@ -1,16 +1,12 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.Kv;
-import io.quorate.client.QuorumOptions;
 import io.quorate.client.Siblings;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
@@ -25,24 +21,17 @@ import java.io.IOException;
             "Examples:",
             "  kvctl smembers --keyspace carts anna"
         })
-public final class SetMembersCommand extends KvCommand {
+public final class SetMembersCommand extends ReadCommand {
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key of the set.")
     private String key;
 
-    @Mixin private ReadQuorumOptions readQuorum;
-
     @Override
-    protected QuorumOptions quorum() {
-        return readQuorum.over(QuorumOptions.DEFAULT);
-    }
-
-    @Override
-    protected int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store) throws IOException {
         Siblings set = store.siblings(bytes(key));
         if (wantsJson())
             return printJson(json -> json.values("elements", set.values()).header(set.header()));
-        for (Bytes element : set.values()) streams.line(Text.escaped(element));
+        for (Bytes element : set.values()) streams().line(Text.escaped(element));
         return ExitCode.DONE;
     }
 }

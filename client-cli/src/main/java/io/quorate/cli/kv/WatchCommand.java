@@ -4,7 +4,6 @@ import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.CoalescedUpdate;
@@ -124,16 +123,16 @@ public final class WatchCommand extends Subcommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         WatchQuery query = orUsageError(this::query);
         interruption().interruptWhenReaderExits();
         try {
-            return coalesces ? coalesce(client, query, streams) : watch(client, query, streams);
+            return coalesces ? coalesce(client, query) : watch(client, query);
         } catch (KvException why) {
             if (why.reason() == Reason.CANCELLED && wasInterrupted()) {
                 return interruption().exitCodeOfPrinting();
             }
-            streams.flush();
+            streams().flush();
             if (why.reason() != Reason.CANCELLED || count.isEmpty()) throw why;
             String late = missing + " of " + count.get() + " changes did not come in time";
             printError("DEADLINE_PASSED", late);
@@ -141,21 +140,21 @@ public final class WatchCommand extends Subcommand {
         }
     }
 
-    private int watch(KvClient client, WatchQuery query, Streams streams) throws IOException {
+    private int watch(KvClient client, WatchQuery query) throws IOException {
         try (Watch watch = client.watch(query)) {
             closeAtTimeout(watch::close);
-            while (missing > 0) show(watch.next(), streams);
+            while (missing > 0) show(watch.next());
         }
         return ExitCode.DONE;
     }
 
-    private int coalesce(KvClient client, WatchQuery query, Streams streams) throws IOException {
+    private int coalesce(KvClient client, WatchQuery query) throws IOException {
         try (CoalescingWatch watch = client.watchCoalescing(query)) {
             closeAtTimeout(watch::close);
             while (missing > 0) {
                 switch (watch.next()) {
-                    case CoalescedUpdate.Changed(WatchUpdate update) -> show(update, streams);
-                    case CoalescedUpdate.State state -> show(state, streams);
+                    case CoalescedUpdate.Changed(WatchUpdate update) -> show(update);
+                    case CoalescedUpdate.State state -> show(state);
                 }
             }
         }
@@ -169,11 +168,11 @@ public final class WatchCommand extends Subcommand {
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(close);
     }
 
-    private void show(CoalescedUpdate.State state, Streams streams) throws IOException {
+    private void show(CoalescedUpdate.State state) throws IOException {
         if (state.first()) printMark("reset", state.revision(), state.node());
         for (KeyValue kv : state.kvs()) printState(kv, state.node());
         if (state.last()) printMark("live", state.revision(), state.node());
-        streams.flush();
+        streams().flush();
     }
 
     private WatchQuery query() {
@@ -194,16 +193,16 @@ public final class WatchCommand extends Subcommand {
     }
 
     /** Prints an update and flushes it, so that a reader sees each change at once. */
-    private void show(WatchUpdate update, Streams streams) throws IOException {
+    private void show(WatchUpdate update) throws IOException {
         if (update.isMark() && progress.isEmpty()) return;
         if (update.isMark()) printMark("progress", update.revision(), update.node());
         for (KeyChange change : update.changes()) {
             if (missing == 0) break;
             missing--;
             if (wantsJson()) printJson(json -> fields(json, update, change));
-            else streams.line(text(update.revision(), change));
+            else streams().line(text(update.revision(), change));
         }
-        streams.flush();
+        streams().flush();
     }
 
     /** Prints a line that is not a change: {@code progress}, {@code reset} or {@code live}. */

@@ -5,7 +5,6 @@ import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -84,7 +83,7 @@ public final class LeaseCommand extends CommandGroup {
         private long id;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             LeaseResult lease = inGroup(client).leases().grant(id, ttl);
             return print(Long.toString(lease.lease()), json -> fields(json, lease));
         }
@@ -110,7 +109,7 @@ public final class LeaseCommand extends CommandGroup {
         private boolean once;
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             // Ctrl-C does not cancel a renewal that is under way.
             interruption().onInterrupt(() -> {});
             long validUntil = System.nanoTime();
@@ -124,7 +123,7 @@ public final class LeaseCommand extends CommandGroup {
                     // in another group, the same id may name a different lease there.
                     leases = client.inGroup(lease.header().group()).leases();
                     show(lease);
-                    streams.flush();
+                    streams().flush();
                     validUntil = sentNanos + lease.ttl().toNanos();
                     pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
                 } catch (KvException why) {
@@ -148,7 +147,7 @@ public final class LeaseCommand extends CommandGroup {
     static final class Ttl extends OfLease {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             return show(inGroup(client).leases().timeToLive(id));
         }
     }
@@ -160,7 +159,7 @@ public final class LeaseCommand extends CommandGroup {
     static final class Revoke extends OfLease {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             DeleteResult revoked = inGroup(client).leases().revoke(id);
             long count = revoked.count();
             return print(
@@ -179,7 +178,7 @@ public final class LeaseCommand extends CommandGroup {
     static final class ListAll extends KeyspaceScopedCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             for (long lease : inGroup(client).leases().list().leases()) {
                 print(Long.toString(lease), json -> json.field("lease", lease));
             }

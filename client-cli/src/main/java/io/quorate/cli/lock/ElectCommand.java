@@ -3,7 +3,6 @@ package io.quorate.cli.lock;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.ElectionListener;
 import io.quorate.client.KvClient;
@@ -83,18 +82,18 @@ public final class ElectCommand extends KeyspaceScopedCommand {
     private Duration ttl;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (listen == value.isPresent()) throw usageError("give either VALUE or --listen");
         if (once && !listen) throw usageError("--once needs --listen");
-        if (!listen) return campaign(client, streams);
+        if (!listen) return campaign(client);
         rejectOptions("with --listen", "--ttl");
-        if (!once) return observe(client, streams);
+        if (!once) return observe(client);
         Optional<Leader> leader = client.elections().leader(bytes(name)).leader();
         printLeader(leader);
         return leader.isPresent() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    private int campaign(KvClient client, Streams streams) throws IOException {
+    private int campaign(KvClient client) throws IOException {
         interruption().onInterrupt(Thread.currentThread()::interrupt);
         Leadership won =
                 client.elections().withTtl(ttl).campaign(bytes(name), bytes(value.orElseThrow()));
@@ -103,7 +102,7 @@ public final class ElectCommand extends KeyspaceScopedCommand {
                         "elect",
                         "the leadership",
                         interruption(),
-                        streams,
+                        streams(),
                         won::isLeading,
                         won.lost(),
                         won::resign);
@@ -111,7 +110,7 @@ public final class ElectCommand extends KeyspaceScopedCommand {
         return holding.untilInterrupted();
     }
 
-    private int observe(KvClient client, Streams streams) throws IOException {
+    private int observe(KvClient client) throws IOException {
         interruption().interruptWhenReaderExits();
         BlockingQueue<Notification> notifications = new ArrayBlockingQueue<>(NOTIFICATIONS_MAX);
         var listener =
@@ -131,7 +130,7 @@ public final class ElectCommand extends KeyspaceScopedCommand {
                 switch (notifications.take()) {
                     case Notification.Leads(Optional<Leader> leader) -> {
                         printLeader(leader);
-                        streams.flush();
+                        streams().flush();
                     }
                     case Notification.Ended(KvException why) -> {
                         if (why.reason() == Reason.CANCELLED && wasInterrupted()) {

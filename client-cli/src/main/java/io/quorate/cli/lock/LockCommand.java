@@ -2,7 +2,6 @@ package io.quorate.cli.lock;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.HeldLock;
 import io.quorate.client.KvClient;
 
@@ -77,7 +76,7 @@ public final class LockCommand extends KeyspaceScopedCommand {
     private Duration grace;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (command.isEmpty()) rejectOptions("without COMMAND", "--grace");
         interruption().onInterrupt(Thread.currentThread()::interrupt);
         var locks = client.locks().withTtl(ttl);
@@ -96,7 +95,7 @@ public final class LockCommand extends KeyspaceScopedCommand {
                         "lock",
                         "the lock",
                         interruption(),
-                        streams,
+                        streams(),
                         lock::isHeld,
                         lock.lost(),
                         lock::release);

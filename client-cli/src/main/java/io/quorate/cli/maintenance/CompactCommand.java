@@ -2,7 +2,6 @@ package io.quorate.cli.maintenance;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.CompactResult;
 import io.quorate.client.Groups;
@@ -45,7 +44,7 @@ public final class CompactCommand extends KeyspaceScopedCommand {
     private boolean waits;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (revision < 1) throw usageError("REVISION must be 1 or more, not " + revision);
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         KvClient there = namesKeyspace() ? inGroup(client) : inFirstGroup(client);

@@ -4,7 +4,6 @@ import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.DigestComparison;
@@ -50,7 +49,7 @@ public final class DigestCommand extends KeyspaceScopedCommand {
             List.of(Verdict.DIVIDED, Verdict.UNSOUND, Verdict.OTHER, Verdict.ALIKE);
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         var asked = groups(client).stream().map(each -> each.digests().compareAsync()).toList();
         List<DigestComparison> groups = new ArrayList<>(Futures.successful(asked));
         groups.sort(Comparator.comparingInt(each -> WORST_FIRST.indexOf(each.verdict())));
@@ -59,7 +58,7 @@ public final class DigestCommand extends KeyspaceScopedCommand {
         // match. A mismatch is more important to report.
         if (allMatch) asked.forEach(Futures::await);
         if (wantsJson()) printJson(json -> fields(json, groups));
-        else print(groups, streams);
+        else print(groups);
         return allMatch ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
@@ -76,14 +75,14 @@ public final class DigestCommand extends KeyspaceScopedCommand {
         }
     }
 
-    private static void print(List<DigestComparison> groups, Streams streams) throws IOException {
+    private void print(List<DigestComparison> groups) throws IOException {
         for (int i = 0; i < groups.size(); i++) {
             DigestComparison each = groups.get(i);
             int group = each.header().group();
-            if (i > 0) streams.line("");
-            if (group != Groups.FIRST || i > 0) streams.line("group " + group);
-            table(each).print(streams);
-            streams.line(sentence(each));
+            if (i > 0) streams().line("");
+            if (group != Groups.FIRST || i > 0) streams().line("group " + group);
+            table(each).print(streams());
+            streams().line(sentence(each));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.quorate.cli.member;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.ChangeResult;
 import io.quorate.client.CheckResult;
 import io.quorate.client.ClusterChanges;
@@ -38,8 +37,8 @@ abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
     }
 
     @Override
-    protected final int run(KvClient client, Streams streams) throws IOException {
-        if (!isDryRun) return super.run(client, streams);
+    protected final int run(KvClient client) throws IOException {
+        if (!isDryRun) return super.run(client);
         rejectOptions("in a dry run", "--wait", "--force");
         CheckResult result = Futures.await(check(client.cluster().checks()));
         String verdict =

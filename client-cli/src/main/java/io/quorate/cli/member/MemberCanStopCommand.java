@@ -2,7 +2,6 @@ package io.quorate.cli.member;
 
 import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.CheckResult;
 import io.quorate.client.KvClient;
 
@@ -51,7 +50,7 @@ final class MemberCanStopCommand extends Subcommand {
     private List<String> excepted = List.of();
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         CheckResult result = check(client);
         while (waits && !isSafe(result) && System.nanoTime() + POLL_NANOS - deadline < 0) {

@@ -3,7 +3,6 @@ package io.quorate.cli.member;
 import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.ChangeResult;
 import io.quorate.client.KvClient;
@@ -46,7 +45,7 @@ abstract class MemberChangeCommand extends Subcommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         ChangeResult result = Futures.await(request(client));
         boolean isComplete = waits && pollUntil(() -> isComplete(client), deadline);
@@ -60,11 +59,12 @@ abstract class MemberChangeCommand extends Subcommand {
         if (isComplete) return ExitCode.DONE;
         if (!wantsJson()) {
             String nextStep = nextStep(client);
-            if (!nextStep.isEmpty()) streams.line(nextStep);
+            if (!nextStep.isEmpty()) streams().line(nextStep);
             if (waits)
-                streams.error(
-                        "kvctl member: the cluster has accepted the change and is still working"
-                                + " on it. See 'kvctl member list'.");
+                streams()
+                        .error(
+                                "kvctl member: the cluster has accepted the change and is still"
+                                        + " working on it. See 'kvctl member list'.");
         }
         return waits ? ExitCode.UNREACHABLE : ExitCode.DONE;
     }

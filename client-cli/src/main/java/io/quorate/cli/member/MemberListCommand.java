@@ -3,7 +3,6 @@ package io.quorate.cli.member;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.cli.status.MemberStatuses;
@@ -60,21 +59,21 @@ final class MemberListCommand extends Subcommand {
     private boolean showsClocks;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         MemberStatus best = MemberStatuses.best(client, globals().endpoints());
         if (wantsJson()) return printJson(json -> fields(json, best));
         if (showsClocks) {
-            clocks(best).print(streams);
+            clocks(best).print(streams());
             return ExitCode.DONE;
         }
         Table table = table(best);
         // Unless asked for, omit the LIVENESS column when the output is not a terminal: scripts
         // expect the peer address in the last column.
-        if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
-        table.print(streams);
-        MemberWriteQuorumCommand.print(best.writeQuorum(), streams);
+        if (!showsLiveness && !streams().outIsTerminal()) table.dropLastColumn();
+        table.print(streams());
+        MemberWriteQuorumCommand.print(best.writeQuorum(), streams());
         String note = note(best);
-        if (!note.isEmpty()) streams.line(note);
+        if (!note.isEmpty()) streams().line(note);
         return ExitCode.DONE;
     }
 

@@ -59,7 +59,7 @@ public final class ExportCommand extends MoveCommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (file.equals(STANDARD_STREAM)) rejectOptions("without a FILE", "--resume");
         var export = new Export(client, keyspace(), prefix());
         try {

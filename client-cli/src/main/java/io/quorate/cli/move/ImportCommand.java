@@ -11,7 +11,6 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceResult;
@@ -98,9 +97,9 @@ public final class ImportCommand extends MoveCommand {
     private Optional<Duration> fallbackTtl;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         Optional<EtcdAccess> etcd = etcdOptions.access(this);
-        boolean hasNoSource = file.isEmpty() && etcd.isEmpty() && streams.inIsTerminal();
+        boolean hasNoSource = file.isEmpty() && etcd.isEmpty() && streams().inIsTerminal();
         if (hasNoSource || (file.isPresent() && etcd.isPresent())) {
             throw usageError("give either FILE or --from-etcd HOST:PORT");
         }
@@ -119,7 +118,7 @@ public final class ImportCommand extends MoveCommand {
                         this::wasInterrupted);
         List<String> warnings;
         try (Source source = open(etcd);
-                var _ = ProgressLine.show(streams, "import", run::progress)) {
+                var _ = ProgressLine.show(streams(), "import", run::progress)) {
             warnings =
                     isDry
                             ? run.dryRun(source, client)
@@ -128,7 +127,7 @@ public final class ImportCommand extends MoveCommand {
             long stored = isDry ? 0 : run.stats().count(KeyOutcome.STORED);
             return stopped(failure, stored, run.mayHaveStoredMore());
         }
-        if (wantsJson()) streams.line(json(run, warnings));
+        if (wantsJson()) streams().line(json(run, warnings));
         else report(run, warnings);
         return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }

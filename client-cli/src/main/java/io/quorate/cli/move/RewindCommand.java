@@ -4,7 +4,6 @@ import io.quorate.cli.move.Rewind.Action;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
@@ -49,7 +48,7 @@ public final class RewindCommand extends MoveCommand {
     private boolean isDry;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (revision < 1) throw usageError("--to-revision must be 1 or more, not " + revision);
         if (!isGiven("--prefix")) throw usageError("give --prefix; for all keys, --prefix ''");
         Keyspace keyspace = client.keyspaces().describe(keyspace()).keyspace();
@@ -59,7 +58,7 @@ public final class RewindCommand extends MoveCommand {
         // where many keyspaces share one history. Any other group is created with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
-            return refuse("KEYSPACE_NOT_FOUND", why + "; nothing was changed");
+            return refuseUnchanged("KEYSPACE_NOT_FOUND", why);
         }
         long latest =
                 client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
@@ -68,7 +67,7 @@ public final class RewindCommand extends MoveCommand {
                         .revision();
         if (revision > latest) {
             String why = "the newest revision is " + latest;
-            return refuse("FUTURE_REVISION", why + "; nothing was changed");
+            return refuseUnchanged("FUTURE_REVISION", why);
         }
         return rewind(client, new Rewind.Span(prefix(), latest, revision));
     }

@@ -2,7 +2,6 @@ package io.quorate.cli.standby;
 
 import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.Header;
 import io.quorate.client.KvClient;
 import io.quorate.client.Standby;
@@ -49,7 +48,7 @@ public final class StandbyCommand extends CommandGroup {
     static final class Switchover extends SiteChangeCommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             client.standby().switchOver(site);
             Optional<Standby.Status> status = awaitPrimary(client.standby()::status, 0);
             if (status.isEmpty()) return ExitCode.UNREACHABLE;
@@ -62,7 +61,7 @@ public final class StandbyCommand extends CommandGroup {
                                     .field("moving_keyspaces", moving)
                                     .header(header));
             if (!wantsJson())
-                streams.listLine("keep the old site up until these have moved", moving);
+                streams().listLine("keep the old site up until these have moved", moving);
             return ExitCode.DONE;
         }
     }

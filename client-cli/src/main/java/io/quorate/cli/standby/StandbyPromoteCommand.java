@@ -53,10 +53,10 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
     private boolean asks;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (isDryRun) rejectOptions("with --dry-run", "--allow-torn", "--confirm");
         if (wantsJson()) rejectOptions("with -o json", "--confirm");
-        if (streams.in() instanceof Streams.NoInput) rejectOptions("in the shell", "--confirm");
+        if (streams().in() instanceof Streams.NoInput) rejectOptions("in the shell", "--confirm");
         Standby.Status status = client.standby().status();
         Standby.Member coordinator = coordinator(status);
         Duration timeout =
@@ -66,12 +66,12 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         Standby withLongTimeout = client.with(client.options().withTimeout(timeout)).standby();
         Standby.PromotionReport plan =
                 withLongTimeout.promoteWithReport(site, coordinator, Standby.Mode.DRY_RUN);
-        if (!wantsJson()) describe(plan, status, streams);
+        if (!wantsJson()) describe(plan, status, streams());
         if (isDryRun) {
             if (wantsJson()) printJson(json -> fields(json, plan, status));
             return ExitCode.DONE;
         }
-        if (asks && !plan.promotion().lags().isEmpty() && !isConfirmed(streams)) {
+        if (asks && !plan.promotion().lags().isEmpty() && !isConfirmed()) {
             printNote("not confirmed; nothing was changed.");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
@@ -83,7 +83,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         } catch (KvException why) {
             if (why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why)) throw why;
             String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
-            if (wantsJson()) streams.error(ErrorMessages.partlyJson("standby promote", why, facts));
+            if (wantsJson())
+                streams().error(ErrorMessages.partlyJson("standby promote", why, facts));
             else printNote(facts + ".");
             return ExitCode.OUTCOME_UNKNOWN;
         }
@@ -91,7 +92,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 done.promotion().voters().equals(plan.promotion().voters())
                         && done.promotion().tornKeyspaces().equals(plan.promotion().tornKeyspaces())
                         && done.lastRevisions().equals(plan.lastRevisions());
-        if (!wantsJson() && !isAsDescribed) describe(done, status, streams);
+        if (!wantsJson() && !isAsDescribed) describe(done, status, streams());
         long epoch = done.promotion().epoch();
         if (awaitPrimary(() -> client.standby().status(coordinator), epoch).isEmpty())
             return ExitCode.UNREACHABLE;
@@ -99,13 +100,13 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         return print(text, json -> fields(json, done, status));
     }
 
-    private boolean isConfirmed(Streams streams) throws IOException {
-        streams.err().print("Promote " + site + "? Type yes: ");
-        streams.err().flush();
+    private boolean isConfirmed() throws IOException {
+        streams().err().print("Promote " + site + "? Type yes: ");
+        streams().err().flush();
         var answer = new StringBuilder();
-        for (int next = streams.in().read();
+        for (int next = streams().in().read();
                 next >= 0 && next != '\n';
-                next = streams.in().read()) {
+                next = streams().in().read()) {
             if (answer.length() == ANSWER_CHARACTERS_MAX) return false;
             answer.append((char) next);
         }

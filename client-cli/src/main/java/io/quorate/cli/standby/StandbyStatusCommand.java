@@ -30,12 +30,12 @@ import java.util.List;
 final class StandbyStatusCommand extends Subcommand {
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         Standby.Status status = client.standby().status();
         if (wantsJson()) printJson(json -> fields(json, status));
         else if (status.sites().isEmpty())
-            streams.line("the cluster has no sites: see 'kvd --site'");
-        else print(status, streams);
+            streams().line("the cluster has no sites: see 'kvd --site'");
+        else print(status, streams());
         return ExitCode.DONE;
     }
 

@@ -2,7 +2,6 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
@@ -31,7 +30,7 @@ public final class HealthCommand extends Subcommand {
     private boolean needsAll;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         ClusterHealth health = ClusterHealth.of(client, globals().endpoints());
         print(health.summary(), health::fields);
         if (!health.serves()) return ExitCode.UNREACHABLE;

@@ -3,7 +3,6 @@ package io.quorate.cli.status;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.KvClient;
@@ -54,7 +53,7 @@ public final class StatusCommand extends Subcommand {
     private boolean checks;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         Optional<ClusterHealth> health =
                 checks
                         ? Optional.of(ClusterHealth.of(client, globals().endpoints()))
@@ -62,9 +61,9 @@ public final class StatusCommand extends Subcommand {
         MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
         List<GroupView> groups = GroupView.fetch(client, cluster);
         if (wantsJson()) printJson(json -> fields(json, cluster, groups));
-        else print(cluster, groups, streams);
+        else print(cluster, groups);
         if (health.isPresent() && !health.get().serves()) {
-            streams.flush();
+            streams().flush();
             printError("UNAVAILABLE", health.get().summary());
             return ExitCode.UNREACHABLE;
         }
@@ -77,18 +76,16 @@ public final class StatusCommand extends Subcommand {
         return ExitCode.UNREACHABLE;
     }
 
-    private static void print(MemberStatuses cluster, List<GroupView> groups, Streams streams)
-            throws IOException {
-        table(cluster).print(streams);
-        if (streams.outIsTerminal()) printBuildCommits(cluster, streams);
+    private void print(MemberStatuses cluster, List<GroupView> groups) throws IOException {
+        table(cluster).print(streams());
+        if (streams().outIsTerminal()) printBuildCommits(cluster);
         if (groups.size() <= 1) return;
-        streams.line("");
-        GroupView.print(groups, streams);
+        streams().line("");
+        GroupView.print(groups, streams());
     }
 
     /** Prints the commit each member was built from. Terminal only; scripts use the JSON output. */
-    private static void printBuildCommits(MemberStatuses cluster, Streams streams)
-            throws IOException {
+    private void printBuildCommits(MemberStatuses cluster) throws IOException {
         Map<String, List<String>> members = new LinkedHashMap<>();
         for (MemberStatus status : cluster.statuses()) {
             if (status.buildCommit().isEmpty()) continue;
@@ -96,7 +93,7 @@ public final class StatusCommand extends Subcommand {
                     .add(status.header().node());
         }
         for (var commit : members.entrySet()) {
-            streams.listLine("Built from commit " + commit.getKey(), commit.getValue());
+            streams().listLine("Built from commit " + commit.getKey(), commit.getValue());
         }
     }
 

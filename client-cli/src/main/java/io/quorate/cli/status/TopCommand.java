@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
@@ -57,36 +56,36 @@ public final class TopCommand extends Subcommand {
     private long count;
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         if (interval.compareTo(INTERVAL_MIN) < 0)
             throw usageError("--interval must be at least 100ms");
         if (count < 0) throw usageError("--count must be 0 or more, not " + count);
         // Ctrl-C does not cancel a refresh that is under way.
         interruption().onInterrupt(() -> {});
-        long left = refreshes(streams);
+        long left = refreshes();
         MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
         TopView view = TopView.first(cluster, GroupView.fetch(client, cluster), System.nanoTime());
         while (!interruption().await(interval)) {
             cluster = MemberStatuses.fetch(client, globals().endpoints());
             view = view.next(cluster, GroupView.fetch(client, cluster), System.nanoTime());
-            show(view, streams);
+            show(view);
             if (--left == 0) break;
         }
         return view.cluster().anyResponded() ? ExitCode.DONE : ExitCode.UNREACHABLE;
     }
 
-    private long refreshes(Streams streams) {
+    private long refreshes() {
         if (count > 0) return count;
-        return wantsJson() || streams.outIsTerminal() ? Long.MAX_VALUE : 1;
+        return wantsJson() || streams().outIsTerminal() ? Long.MAX_VALUE : 1;
     }
 
-    private void show(TopView view, Streams streams) throws IOException {
+    private void show(TopView view) throws IOException {
         if (wantsJson()) {
             printJson(view::fields);
         } else {
-            if (streams.outIsTerminal()) streams.write(HOME_AND_CLEAR.getBytes(UTF_8));
-            view.print(streams);
+            if (streams().outIsTerminal()) streams().write(HOME_AND_CLEAR.getBytes(UTF_8));
+            view.print(streams());
         }
-        streams.flush();
+        streams().flush();
     }
 }

@@ -4,7 +4,6 @@ import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.KvClient;
@@ -40,12 +39,12 @@ public final class TransactionsCommand extends CommandGroup {
     static final class ListAll extends Subcommand {
 
         @Override
-        protected int run(KvClient client, Streams streams) throws IOException {
+        protected int run(KvClient client) throws IOException {
             List<Transactions.Open> open = client.transactions().list().transactions();
             if (wantsJson()) {
                 for (Transactions.Open txn : open) printJson(json -> fields(json, txn));
             } else if (open.isEmpty()) {
-                streams.line("no transaction is open");
+                streams().line("no transaction is open");
             } else {
                 var table = new Table("ID", "STAGE", "AGE", "GROUPS", "WAITS FOR");
                 for (Transactions.Open txn : open)
@@ -55,7 +54,7 @@ public final class TransactionsCommand extends CommandGroup {
                             String.format(Locale.ROOT, "%.1fs", txn.age().toMillis() / 1e3),
                             numbers(txn.groups()),
                             numbers(txn.waitsFor()));
-                table.print(streams);
+                table.print(streams());
             }
             return ExitCode.DONE;
         }

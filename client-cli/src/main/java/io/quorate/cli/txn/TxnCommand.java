@@ -5,7 +5,6 @@ import io.quorate.cli.base.ByteOrderMark;
 import io.quorate.cli.kv.WriteCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
@@ -72,35 +71,33 @@ public final class TxnCommand extends WriteCommand {
     private Optional<String> text;
 
     @Override
-    protected int run(Kv store, Streams streams) throws IOException {
-        String given = text(streams);
+    protected int run(Kv store) throws IOException {
+        String given = text();
         try {
             Optional<MultiTxn> parts = TxnParser.readParts(given);
-            return parts.isPresent()
-                    ? run(store, parts.get(), streams)
-                    : run(store, TxnParser.read(given), streams);
+            return parts.isPresent() ? run(store, parts.get()) : run(store, TxnParser.read(given));
         } catch (TxnParser.SyntaxException unreadable) {
             throw usageError(unreadable.getMessage());
         }
     }
 
-    private int run(Kv store, MultiTxn txn, Streams streams) throws IOException {
+    private int run(Kv store, MultiTxn txn) throws IOException {
         rejectOptions("on a transaction with parts", "--fence");
         if (isGiven("--keyspace"))
             throw usageError("--keyspace has no effect on a transaction with parts");
         MultiTxnResult result = store.txn(txn);
         if (wantsJson()) printJson(json -> fields(json, result));
-        else print(result, streams);
+        else print(result);
         return result.succeeded() ? ExitCode.DONE : ExitCode.COMPARE_FAILED;
     }
 
-    private static void print(MultiTxnResult result, Streams streams) throws IOException {
+    private void print(MultiTxnResult result) throws IOException {
         Optional<String> failed =
                 result.failed().map(it -> "compare " + (it.index() + 1) + " in " + it.keyspace());
-        streams.line(failed.map(it -> "failure: " + it + " does not hold").orElse("success"));
+        streams().line(failed.map(it -> "failure: " + it + " does not hold").orElse("success"));
         for (var part : result.headers().entrySet()) {
-            streams.line("in " + part.getKey() + ": revision " + part.getValue().revision());
-            if (result.succeeded()) print(result.in(part.getKey()).results(), streams);
+            streams().line("in " + part.getKey() + ": revision " + part.getValue().revision());
+            if (result.succeeded()) print(result.in(part.getKey()).results());
         }
     }
 
@@ -123,7 +120,7 @@ public final class TxnCommand extends WriteCommand {
         if (result.succeeded()) results(json, result.in(keyspace).results());
     }
 
-    private int run(Kv store, Txn txn, Streams streams) throws IOException {
+    private int run(Kv store, Txn txn) throws IOException {
         if (txn.equals(Txn.when())) throw usageError("the transaction is empty");
         Optional<TxnResult> decided = runTxn(store, txn);
         if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
@@ -132,28 +129,28 @@ public final class TxnCommand extends WriteCommand {
             printJson(json -> branch(json, result.branch()).header(result.header()));
         } else {
             String done = result.succeeded() ? "success" : "failure";
-            streams.line(done + ", revision " + result.header().revision());
-            print(result.results(), streams);
+            streams().line(done + ", revision " + result.header().revision());
+            print(result.results());
         }
         return result.succeeded() ? ExitCode.DONE : ExitCode.COMPARE_FAILED;
     }
 
-    private String text(Streams streams) throws IOException {
+    private String text() throws IOException {
         if (text.isPresent()) return text.get();
-        if (streams.inIsTerminal()) printNote("type the transaction, and then Ctrl-D.");
-        return Arguments.string(ByteOrderMark.strip(streams.in().readAllBytes()));
+        if (streams().inIsTerminal()) printNote("type the transaction, and then Ctrl-D.");
+        return Arguments.string(ByteOrderMark.strip(streams().in().readAllBytes()));
     }
 
-    private static void print(List<TxnResult.Each> results, Streams streams) throws IOException {
+    private void print(List<TxnResult.Each> results) throws IOException {
         for (TxnResult.Each each : results) {
             switch (each) {
-                case TxnResult.Put _ -> streams.line("stored");
-                case TxnResult.Deleted deleted -> streams.line("deleted " + deleted.count());
+                case TxnResult.Put _ -> streams().line("stored");
+                case TxnResult.Deleted deleted -> streams().line("deleted " + deleted.count());
                 case TxnResult.Read read -> {
-                    streams.line("found " + read.kvs().size());
-                    for (KeyValue kv : read.kvs()) streams.line(Text.pair(kv.key(), kv.value()));
+                    streams().line("found " + read.kvs().size());
+                    for (KeyValue kv : read.kvs()) streams().line(Text.pair(kv.key(), kv.value()));
                 }
-                case TxnResult.Branch nested -> print(nested.results(), streams);
+                case TxnResult.Branch nested -> print(nested.results());
             }
         }
     }

@@ -8,7 +8,6 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -166,7 +165,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     @Override
-    protected int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client) throws IOException {
         checkRange("--seconds", seconds, 1, SECONDS_MAX);
         checkRange("--clients", clients, 1, CLIENTS_MAX);
         checkRange("--keys", keys, 1, KEYS_MAX);
