@@ -188,10 +188,10 @@ class FullDiskTest {
         runs("dd if=/dev/zero bs=1M status=none >> " + volume + "/filler");
     }
 
-    /** The size of the store's table files, which may go while they are counted. */
+    /** The size of the store's table and blob files, which may go while they are counted. */
     private long tableMib() {
         try (Stream<Path> files = Files.walk(volume)) {
-            return files.filter(file -> file.toString().endsWith(".sst"))
+            return files.filter(file -> file.toString().matches(".*\\.(sst|blob)"))
                             .mapToLong(file -> file.toFile().length())
                             .sum()
                     >> 20;

@@ -50,6 +50,9 @@ public final class RangeCursor implements AutoCloseable {
     private boolean isTooLargeToSort;
     private Optional<KeyVersion> lookahead;
 
+    /** The size of the last key's value if it was not read. Pages must not depend on stubs. */
+    private int unreadBytes;
+
     RangeCursor(RowSource store, Keys keys, Selection selection) {
         this.store = store;
         this.keys = keys;
@@ -72,7 +75,7 @@ public final class RangeCursor implements AutoCloseable {
         List<KeyVersion> page = new ArrayList<>();
         long bytes = 0;
         while (lookahead.isPresent() && page.size() < keysMax) {
-            bytes += lookahead.get().bytes();
+            bytes += lookahead.get().bytes() + unreadBytes;
             if (bytes > bytesMax && !page.isEmpty()) break;
             page.add(lookahead.get());
             lookahead = nextInOrder();
@@ -96,6 +99,7 @@ public final class RangeCursor implements AutoCloseable {
     }
 
     private Optional<KeyVersion> nextMatching() {
+        unreadBytes = 0;
         for (long seen = 1; ; seen++) {
             Optional<Key> next = keys.next();
             if (next.isEmpty()) return Optional.empty();
@@ -103,6 +107,7 @@ public final class RangeCursor implements AutoCloseable {
             Version version = row.versionInMemory();
             if (selection.filter().holds(version)) {
                 if (row.isStub() && needsValues()) version = row.version(store);
+                else if (row.isStub()) unreadBytes = row.valueBytes();
                 return Optional.of(new KeyVersion(next.get().key(), version));
             }
             if (isCanceled(seen)) return Optional.empty();
