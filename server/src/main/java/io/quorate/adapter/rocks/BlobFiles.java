@@ -1,17 +1,15 @@
 package io.quorate.adapter.rocks;
 
-import static java.util.Comparator.comparingInt;
-import static java.util.Comparator.naturalOrder;
-
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The blob files that hold the large values of one store. The column family's SST files are only an
@@ -29,6 +27,26 @@ record BlobFiles(RocksDB db, ColumnFamilyHandle family) {
     /** More small files than this are merged, because a snapshot has a limit on its files. */
     private static final long SMALL_FILES_MAX = 4_096;
 
+    /**
+     * One blob file in the property {@code rocksdb.sstables}, which lists the oldest first.
+     * RocksDB's Java API has no other way to learn the garbage of each file.
+     */
+    private static final Pattern FILE =
+            Pattern.compile("total_blob_bytes: (\\d+) .* garbage_blob_bytes: (\\d+)");
+
+    /** The oldest {@code count} files, and their sizes together. */
+    record Oldest(int count, long bytes, long garbageBytes) {
+        static final Oldest NONE = new Oldest(0, 0, 0);
+
+        long liveBytes() {
+            return bytes - garbageBytes;
+        }
+
+        Oldest plus(long fileBytes, long fileGarbageBytes) {
+            return new Oldest(count + 1, bytes + fileBytes, garbageBytes + fileGarbageBytes);
+        }
+    }
+
     /** The size of all files, garbage included. */
     long bytes() throws RocksDBException {
         return db.getLongProperty(family, "rocksdb.live-blob-file-size");
@@ -43,22 +61,32 @@ record BlobFiles(RocksDB db, ColumnFamilyHandle family) {
         return bytes() / Math.max(1, db.getLongProperty(family, "rocksdb.estimate-num-keys"));
     }
 
-    /** The sizes of the oldest files: a quarter of all, within a limit, but at least one. */
-    List<Long> oldestSizes(long bytesMax) throws RocksDBException {
-        List<String> names =
-                db.getLiveFiles(false).files.stream()
-                        .filter(name -> name.endsWith(".blob"))
-                        .sorted(comparingInt(String::length).thenComparing(naturalOrder()))
-                        .toList();
-        List<Long> sizes = new ArrayList<>();
-        long bytes = 0;
-        for (String name : names) {
-            long size = new File(db.getName(), name).length();
-            bytes += size;
-            if (!sizes.isEmpty() && (bytes > bytesMax || sizes.size() >= names.size() / 4)) break;
-            sizes.add(size);
+    /** The oldest files: a quarter of all, within a limit on their size, but at least one. */
+    Oldest oldestQuarter(long bytesMax) throws RocksDBException {
+        List<Oldest> choices = choices(bytesMax);
+        return choices.isEmpty() ? Oldest.NONE : choices.getLast();
+    }
+
+    /** As many of the oldest quarter as are together mostly garbage. Often there are none. */
+    Oldest oldestMostlyGarbage(long bytesMax) throws RocksDBException {
+        return choices(bytesMax).reversed().stream()
+                .filter(files -> files.garbageBytes() > files.liveBytes())
+                .findFirst()
+                .orElse(Oldest.NONE);
+    }
+
+    /** The oldest file, the oldest two, and so on up to {@link #oldestQuarter}. */
+    private List<Oldest> choices(long bytesMax) throws RocksDBException {
+        long countMax = Math.max(1, count() / 4);
+        List<Oldest> choices = new ArrayList<>();
+        Oldest files = Oldest.NONE;
+        Matcher file = FILE.matcher(db.getProperty(family, "rocksdb.sstables"));
+        while (files.count() < countMax && file.find()) {
+            files = files.plus(Long.parseLong(file.group(1)), Long.parseLong(file.group(2)));
+            if (files.count() > 1 && files.bytes() > bytesMax) break;
+            choices.add(files);
         }
-        return sizes;
+        return choices;
     }
 
     private long count() throws RocksDBException {

@@ -236,17 +236,18 @@ final class ManualCompactor implements AutoCloseable {
 
         /**
          * Rewrites the oldest quarter of the blob files if that is due, or fewer if the disk is
-         * short of space. Returns whether it rewrote any.
+         * short of space. Otherwise it rewrites only old files that are mostly garbage, which costs
+         * less than it frees. Returns whether it rewrote any.
          */
         private boolean collectBlobs() throws RocksDBException {
             var blobs = new BlobFiles(db, handle);
-            if (!scan.isWorthFreeing(blobs.garbageBytes(), blobs.bytes()) && !blobs.areTooMany())
-                return false;
-            List<Long> oldest = blobs.oldestSizes(Math.min(STEP_BYTES_MAX, freeBytes() / 2));
-            long bytes = oldest.stream().mapToLong(Long::longValue).sum();
-            return rewrite(
-                    Math.min(bytes, blobs.bytes() - blobs.garbageBytes()),
-                    () -> blobs.collect(oldest.size(), options));
+            long bytesMax = Math.min(STEP_BYTES_MAX, freeBytes() / 2);
+            BlobFiles.Oldest oldest =
+                    scan.isWorthFreeing(blobs.garbageBytes(), blobs.bytes()) || blobs.areTooMany()
+                            ? blobs.oldestQuarter(bytesMax)
+                            : blobs.oldestMostlyGarbage(bytesMax);
+            return oldest.count() > 0
+                    && rewrite(oldest.liveBytes(), () -> blobs.collect(oldest.count(), options));
         }
 
         /**

@@ -141,6 +141,18 @@ final class BlobFilesTest {
     }
 
     @Test
+    void anOldFileThatIsMostlyGarbageIsRewrittenAlone() throws IOException {
+        fill();
+        List<Path> before = files(".blob");
+        delete(i -> i < 3);
+        store.compactNow();
+        List<Path> after = files(".blob");
+        assertEquals(before.subList(1, before.size()), after.subList(0, after.size() - 1));
+        assertTrue(Files.size(after.getLast()) < 2 * VALUE_BYTES);
+        assertEquals(Optional.of(value(3)), get(3));
+    }
+
+    @Test
     void theUsualPassesFreeDeletedValues() throws IOException {
         fill();
         store.compactNow();
