@@ -6,7 +6,6 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerStreamTracer;
@@ -207,11 +206,6 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         }
         if (isEnded) return;
         isEnded = true;
-        if (status.isOk() && mayCompleteAtOnce()) {
-            caller.ended(Optional.empty());
-            service.orElseThrow().onComplete();
-            return;
-        }
         // As in gRPC, a call counts toward the memory limits until its client reads the responses.
         if (tracers.isEmpty() || caller.isReady()) end(status, Listener::onComplete);
         else unreadEnd = Optional.of(status);
@@ -219,14 +213,6 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
                 status.isOk()
                         ? Optional.empty()
                         : Optional.of(status.asRuntimeException(trailers)));
-    }
-
-    /**
-     * Whether a call that has succeeded needs no later task to end it. A unary service has nothing
-     * left to do then, and a call without tracers has no memory to release.
-     */
-    private boolean mayCompleteAtOnce() {
-        return method.getType() == MethodType.UNARY && tracers.isEmpty() && service.isPresent();
     }
 
     /** Runs a task on the loop. If the loop has ended, the task no longer matters. */

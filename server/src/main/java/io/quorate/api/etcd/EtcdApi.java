@@ -1,7 +1,5 @@
 package io.quorate.api.etcd;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.google.protobuf.Message;
 
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -51,7 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -153,21 +151,20 @@ public final class EtcdApi {
                                 self.clusterId(),
                                 EtcdNode.memberId(self.node().name()),
                                 version);
-        addKeys(new PartialRevisions(loop, responses.bytesMax() / 6));
+        addKeys(new EtcdKv(dispatcher), new PartialRevisions(loop, responses.bytesMax() / 6));
         addLeasesAndLocks();
         addCluster();
         addUsers();
     }
 
-    private void addKeys(PartialRevisions partial) {
-        var kv = new EtcdKv();
-        ofData(KVGrpc.getRangeMethod(), kv::range);
+    private void addKeys(EtcdKv kv, PartialRevisions partial) {
+        addUnary(KVGrpc.getRangeMethod(), kv::range);
         ofData(KVGrpc.getPutMethod(), kv::put);
         ofData(KVGrpc.getDeleteRangeMethod(), kv::delete);
         ofData(KVGrpc.getTxnMethod(), kv::txn);
         ofData(KVGrpc.getCompactMethod(), kv::compact);
 
-        add(
+        addStream(
                 WatchGrpc.getWatchMethod(),
                 (call, headers) ->
                         ServerCalls.asyncBidiStreamingCall(
@@ -181,7 +178,7 @@ public final class EtcdApi {
         ofData(LeaseGrpc.getLeaseRevokeMethod(), EtcdLeases::revoke);
         ofData(LeaseGrpc.getLeaseTimeToLiveMethod(), EtcdLeases::timeToLive);
         ofData(LeaseGrpc.getLeaseLeasesMethod(), (call, _) -> EtcdLeases.list(call));
-        add(
+        addStream(
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 (call, _) ->
                         ServerCalls.asyncBidiStreamingCall(
@@ -192,7 +189,7 @@ public final class EtcdApi {
         ofData(ElectionGrpc.getProclaimMethod(), EtcdLocks::proclaim);
         ofData(ElectionGrpc.getLeaderMethod(), EtcdLocks::leader);
         ofData(ElectionGrpc.getResignMethod(), EtcdLocks::resign);
-        add(
+        addStream(
                 ElectionGrpc.getObserveMethod(),
                 (call, _) ->
                         ServerCalls.asyncServerStreamingCall(
@@ -324,7 +321,9 @@ public final class EtcdApi {
      */
     private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
-        unaryAfter(method, (call, _) -> call.isAdmitted(), serve);
+        unary(
+                method,
+                (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
     }
 
     /**
@@ -335,71 +334,62 @@ public final class EtcdApi {
             MethodDescriptor<Q, A> method,
             BiPredicate<Accounts, Q> canSucceed,
             BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
-        unaryAfter(
+        unary(
                 method,
-                (call, request) -> AuthSwitch.prepare(call, all -> canSucceed.test(all, request)),
-                serve);
+                (call, request) ->
+                        AuthSwitch.prepare(call, all -> canSucceed.test(all, request))
+                                .thenCompose(_ -> serve.apply(call, request)));
     }
 
     /** {@code serve} may throw a gRPC error, which fails the call. */
     private <Q, A extends Message> void unary(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
-        unaryAfter(method, (_, _) -> completedFuture(null), serve);
+        addUnary(method, (unary, request) -> unary.respondWith(serve.apply(unary.call, request)));
     }
 
-    /** Registers a unary method that is served once {@code precondition} has completed. */
-    private <Q, A extends Message> void unaryAfter(
-            MethodDescriptor<Q, A> method,
-            BiFunction<EtcdCall, Q, CompletableFuture<Void>> precondition,
-            BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+    private <Q, A extends Message> void addUnary(
+            MethodDescriptor<Q, A> method, BiConsumer<EtcdUnaryCall<Q, A>, Q> serve) {
         add(
                 method,
-                (call, _) ->
-                        ServerCalls.asyncUnaryCall(
-                                (request, responses) ->
-                                        respond(
-                                                call,
-                                                precondition.apply(call, request),
-                                                () -> serve.apply(call, request),
-                                                responses)));
+                (client, headers) -> new EtcdUnaryCall<>(newCall(client, headers), client, serve));
     }
 
-    /** Serves a unary call. It is usually ready at once, and then needs no future to wait. */
-    private static <A extends Message> void respond(
-            EtcdCall call,
-            CompletableFuture<Void> ready,
-            Supplier<CompletableFuture<A>> serve,
-            StreamObserver<A> responses) {
-        try {
-            boolean isReady = ready.state() == Future.State.SUCCESS;
-            var response = isReady ? serve.get() : ready.thenCompose(_ -> serve.get());
-            whenDone(call, response, responses, its -> call.respond(responses, its));
-        } catch (StatusRuntimeException refusal) {
-            fail(call, responses, refusal);
-        }
-    }
-
-    private <Q, A> void add(
+    private <Q, A> void addStream(
             MethodDescriptor<Q, A> method,
             BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
-        ServerCallHandler<Q, A> start = (client, headers) -> start(client, headers, handler);
-        handlers.put(method.getFullMethodName(), start);
+        add(
+                method,
+                (client, headers) -> {
+                    EtcdCall call = newCall(client, headers);
+                    return ending(call, handler.apply(call, headers).startCall(client, headers));
+                });
+    }
+
+    private <Q, A> void add(MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
+        ServerCallHandler<Q, A> checked = (client, headers) -> start(client, headers, handler);
+        handlers.put(method.getFullMethodName(), checked);
     }
 
     private <Q, A> ServerCall.Listener<Q> start(
-            ServerCall<Q, A> client,
-            Metadata headers,
-            BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
+            ServerCall<Q, A> client, Metadata headers, ServerCallHandler<Q, A> handler) {
         MethodDescriptor<Q, A> method = client.getMethodDescriptor();
         if (node.isEmpty()
                 || (node.get().availability().turnsAway()
                         && !OF_OPERATORS.contains(method.getBareMethodName())))
             return Responses.refuse(client, EtcdAvailability.turnedAway());
         FirstGroup first = node.get().first();
-        if (EtcdCall.needsLeader(headers) && !first.hasLeader() && !waitsForElection(method, first))
+        if (!first.hasLeader() && EtcdCall.needsLeader(headers) && !waitsForElection(method, first))
             return Responses.refuse(client, EtcdError.NO_LEADER.exception());
-        var call = new EtcdCall(node.get(), client, headers);
-        var listener = handler.apply(call, headers).startCall(client, headers);
+        return handler.startCall(client, headers);
+    }
+
+    private EtcdCall newCall(ServerCall<?, ?> client, Metadata headers) {
+        return new EtcdCall(node.orElseThrow(), client, headers);
+    }
+
+    /** Wraps a stream's listener, so that the call ends with the stream. */
+    private static <Q> ServerCall.Listener<Q> ending(
+            EtcdCall call, ServerCall.Listener<Q> listener) {
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onCancel() {
@@ -440,7 +430,8 @@ public final class EtcdApi {
                                 });
     }
 
-    private static StatusRuntimeException status(Throwable failure) {
+    /** The gRPC error for a failure. An unexpected one is logged, and becomes INTERNAL. */
+    static StatusRuntimeException status(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof StatusRuntimeException status) return status;
         LOG.error("a call of etcd's API has failed", cause);

@@ -12,7 +12,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
 import io.quorate.api.Dispatcher;
 import io.quorate.api.LocalCall;
 import io.quorate.api.MethodSpec;
@@ -27,7 +26,6 @@ import io.quorate.etcd.Etcd;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.RemoteEnd;
-import io.quorate.transport.Responses;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CampaignRequest;
@@ -42,9 +40,10 @@ import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
 import io.quorate.wire.AuthorizationHeader;
 
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
@@ -86,8 +85,8 @@ final class EtcdCall {
     private final Context context;
     private final CallMeter meter;
 
-    /** The inner calls in flight, in no order. A hash set would cost a get 2 percent more. */
-    private final List<InnerCall<?, ?>> open = new ArrayList<>(1);
+    /** The inner calls in flight. */
+    private final SequencedSet<InnerCall<?, ?>> open = new LinkedHashSet<>();
 
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
@@ -141,6 +140,18 @@ final class EtcdCall {
         return applied(ofWrite).thenApply(header -> response.setHeader(header).build());
     }
 
+    /** The addresses and the certificate of the client. */
+    Attributes connection() {
+        return connection;
+    }
+
+    /** The headers of an inner call, which carry the client's credential. */
+    Metadata innerHeaders() {
+        var headers = new Metadata();
+        if (authorization.isPresent()) headers.put(AuthorizationHeader.KEY, authorization.get());
+        return headers;
+    }
+
     boolean isEncrypted() {
         return RemoteEnd.of(connection).isEncrypted();
     }
@@ -160,10 +171,10 @@ final class EtcdCall {
         }
     }
 
-    /** Sends a unary response, which counts toward the user's memory limit until it is read. */
-    <A extends Message> void respond(StreamObserver<A> responses, A response) {
+    /** Counts a unary response toward the user's memory limit until it is read, and returns it. */
+    <A extends Message> A held(A response) {
         meter.holdResponse(response);
-        Responses.send(responses, response);
+        return response;
     }
 
     /** Sets what {@link #end} does first. */
@@ -181,9 +192,6 @@ final class EtcdCall {
         private final LocalCall.Caller<A> caller;
         private final LocalCall<Q, A> call;
 
-        /** This call's index in {@link #open}; -1 before it starts and after it ends. */
-        private int index = -1;
-
         private InnerCall(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
             this.caller = caller;
             this.call = new LocalCall<>(node.loop(), its, connection, method, List.of(), this);
@@ -195,30 +203,17 @@ final class EtcdCall {
                 caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
                 return;
             }
-            var headers = new Metadata();
-            authorization.ifPresent(secret -> headers.put(AuthorizationHeader.KEY, secret));
-            index = open.size();
             open.add(this);
             var dispatcher = node.dispatcher().handler(Port.CLIENTS, call.getMethodDescriptor());
-            call.start(dispatcher, headers, List.of(request));
+            call.start(dispatcher, innerHeaders(), List.of(request));
         }
 
         void cancel() {
-            if (index < 0) return;
-            removeFromOpen();
-            call.cancel();
-        }
-
-        private void removeFromOpen() {
-            InnerCall<?, ?> last = open.getLast();
-            open.set(index, last);
-            last.index = index;
-            open.removeLast();
-            index = -1;
+            if (open.remove(this)) call.cancel();
         }
 
         void ready() {
-            if (index >= 0) call.ready();
+            if (open.contains(this)) call.ready();
         }
 
         @Override
@@ -228,7 +223,7 @@ final class EtcdCall {
 
         @Override
         public void ended(Optional<StatusRuntimeException> failure) {
-            removeFromOpen();
+            open.remove(this);
             caller.ended(failure);
         }
 
@@ -247,7 +242,7 @@ final class EtcdCall {
 
     /** Makes a unary call, and retries after a transient failure where that is safe. */
     <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
-        return attempt(method, request, _ -> true);
+        return new Attempts<>(method, request, _ -> true, System.nanoTime()).next();
     }
 
     /**
@@ -257,38 +252,45 @@ final class EtcdCall {
      */
     <Q extends Message, A> CompletableFuture<Void> read(
             MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
-        return attempt(method, request, goesOn).thenAccept(_ -> {});
+        return new Attempts<>(method, request, goesOn, System.nanoTime())
+                .next()
+                .thenAccept(_ -> {});
+    }
+
+    /** Goes on like {@link #ask} after a first attempt, begun at {@code startNanos}, has failed. */
+    <Q extends Message, A> CompletableFuture<A> retry(
+            MethodDescriptor<Q, A> method,
+            Q request,
+            long startNanos,
+            StatusRuntimeException failure) {
+        var attempts = new Attempts<>(method, request, _ -> true, startNanos);
+        attempts.ended(Optional.of(failure));
+        return attempts.result;
     }
 
     /**
      * Makes a call, and retries transient failures. Reads responses until the call ends or {@code
      * goesOn} returns false, and completes with the last response.
      */
-    private <Q extends Message, A> CompletableFuture<A> attempt(
-            MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
-        var attempts = new Attempts<>(method, request, goesOn);
-        attempts.next();
-        return attempts.result;
-    }
-
     private final class Attempts<Q extends Message, A> implements LocalCall.Caller<A> {
 
         private final MethodDescriptor<Q, A> method;
         private final Q request;
         private final Predicate<A> goesOn;
         private final CompletableFuture<A> result = new CompletableFuture<>();
-        private final long startNanos = System.nanoTime();
+        private final long startNanos;
         private Optional<InnerCall<Q, A>> current = Optional.empty();
         private Optional<Future<?>> timer = Optional.empty();
         private Optional<A> last = Optional.empty();
 
-        Attempts(MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+        Attempts(MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn, long startNanos) {
+            this.startNanos = startNanos;
             this.method = method;
             this.request = request;
             this.goesOn = goesOn;
         }
 
-        void next() {
+        CompletableFuture<A> next() {
             current = Optional.of(innerCall(method, UnaryOperator.identity(), this));
             timer =
                     timeoutMillis()
@@ -297,6 +299,7 @@ final class EtcdCall {
                                             node.loop()
                                                     .schedule(this::timeOut, millis, MILLISECONDS));
             current.get().start(request);
+            return result;
         }
 
         /** One attempt's timeout. Empty for reads, which are local and have their own timeout. */
@@ -451,11 +454,15 @@ final class EtcdCall {
         return isApplied;
     }
 
+    /** Whether this member may serve keys to the client without waiting. */
+    boolean isAdmittedNow() {
+        return node.availability().isServing() && node.revision() > 0;
+    }
+
     /** Completes when this member may serve keys to the client. */
     CompletableFuture<Void> isAdmitted() {
-        EtcdAvailability availability = node.availability();
-        if (availability.isServing()) return hasRevision();
-        return availability.admit().thenCompose(_ -> hasRevision());
+        if (isAdmittedNow()) return completedFuture(null);
+        return node.availability().admit().thenCompose(_ -> hasRevision());
     }
 
     /**

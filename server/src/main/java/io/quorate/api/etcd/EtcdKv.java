@@ -3,11 +3,16 @@ package io.quorate.api.etcd;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.grpc.ServerCallHandler;
+import io.quorate.api.Dispatcher;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
 import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
@@ -23,9 +28,19 @@ final class EtcdKv {
     private static final long REMOVAL_POLL_MILLIS = 100;
 
     private final EtcdRanges ranges = new EtcdRanges();
+    private final ServerCallHandler<GetRequest, GetResponse> gets;
 
-    CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
-        return ranges.range(call, request);
+    EtcdKv(Dispatcher dispatcher) {
+        this.gets = dispatcher.handler(Port.CLIENTS, KvGrpc.getGetMethod());
+    }
+
+    void range(
+            EtcdUnaryCall<Etcd.RangeRequest, Etcd.RangeResponse> unary, Etcd.RangeRequest request) {
+        EtcdCall call = unary.call;
+        RangeQuery query = RangeQuery.of(request);
+        if (query.isGet() && !query.isOfPast() && call.isAdmittedNow())
+            new EtcdGet(unary, query).start(gets);
+        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges.range(call, request)));
     }
 
     CompletableFuture<Etcd.TxnResponse> txn(EtcdCall call, Etcd.TxnRequest request) {

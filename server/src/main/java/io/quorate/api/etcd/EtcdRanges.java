@@ -2,7 +2,7 @@ package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 
@@ -11,13 +11,12 @@ import io.quorate.call.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
 import io.quorate.v1.ErrorReason;
-import io.quorate.v1.GetRequest;
-import io.quorate.v1.GetResponse;
-import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,13 +34,6 @@ final class EtcdRanges {
 
     CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
         RangeQuery query = RangeQuery.of(request);
-        if (isGet(query) && !query.isOfPast())
-            return get(call, query)
-                    .thenApply(
-                            found ->
-                                    toEtcd(query, found)
-                                            .setHeader(call.header(found.getHeader()))
-                                            .build());
         // Catch up with the leader first: as in etcd, the response header carries the newest
         // revision, even for a read at a past revision.
         CompletableFuture<Void> current =
@@ -73,35 +65,15 @@ final class EtcdRanges {
     }
 
     private CompletableFuture<Etcd.RangeResponse.Builder> read(EtcdCall call, RangeQuery query) {
-        if (isGet(query)) return get(call, query).thenApply(found -> toEtcd(query, found));
+        if (query.isGet())
+            return call.ask(KvGrpc.getGetMethod(), query.get())
+                    .thenApply(found -> query.toEtcd(call, found));
         if (query.showsNoKeys())
             return count(call, query, query.context(), Etcd.RangeResponse.newBuilder());
         var page = new Pages(call, query, true);
         return page.gather()
                 .thenCompose(
                         _ -> page.isComplete ? counted(call, query, page) : inTurn(call, query));
-    }
-
-    /**
-     * Whether a single-key get can answer the query. A range that can hold no key also uses a get,
-     * only to obtain the response header.
-     */
-    private static boolean isGet(RangeQuery query) {
-        return query.keys().isEmpty() || (query.keys().isOne() && !query.isFiltered());
-    }
-
-    private static CompletableFuture<GetResponse> get(EtcdCall call, RangeQuery query) {
-        var get = GetRequest.newBuilder().setContext(query.context()).setKey(query.keys().start());
-        return call.ask(KvGrpc.getGetMethod(), get.build());
-    }
-
-    private static Etcd.RangeResponse.Builder toEtcd(RangeQuery query, GetResponse found) {
-        var response = Etcd.RangeResponse.newBuilder();
-        if (!found.hasKv() || query.keys().isEmpty()) return response;
-        KeyValue kv = found.getKv();
-        if (query.request().getKeysOnly()) kv = kv.toBuilder().clearValue().build();
-        if (!query.showsNoKeys()) response.addKvs(EtcdKeys.toEtcd(kv));
-        return response.setCount(1);
     }
 
     private CompletableFuture<Etcd.RangeResponse.Builder> inTurn(EtcdCall call, RangeQuery query) {
@@ -180,13 +152,17 @@ final class EtcdRanges {
         }
 
         private void addEncoded(List<Mvcc.KeyValue> kvs) {
-            ByteString all =
-                    ByteString.copyFrom(kvs.stream().map(Mvcc.KeyValue::toByteString).toList());
-            ByteString flat = UnsafeByteOperations.unsafeWrap(all.toByteArray());
-            int at = 0;
-            for (Mvcc.KeyValue kv : kvs) {
-                encoded.addLengthDelimited(flat.substring(at, at + kv.getSerializedSize()));
-                at += kv.getSerializedSize();
+            byte[] all = new byte[kvs.stream().mapToInt(Mvcc.KeyValue::getSerializedSize).sum()];
+            var to = CodedOutputStream.newInstance(all);
+            try {
+                for (Mvcc.KeyValue kv : kvs) {
+                    int at = to.getTotalBytesWritten();
+                    kv.writeTo(to);
+                    encoded.addLengthDelimited(
+                            UnsafeByteOperations.unsafeWrap(all, at, kv.getSerializedSize()));
+                }
+            } catch (IOException impossible) {
+                throw new UncheckedIOException("memory does no I/O", impossible);
             }
         }
 

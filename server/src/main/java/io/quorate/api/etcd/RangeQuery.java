@@ -3,6 +3,9 @@ package io.quorate.api.etcd;
 import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeOrder;
 import io.quorate.v1.RangeRequest;
@@ -59,6 +62,28 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
         return request.getCountOnly()
                 || request.getMaxModRevision() < 0
                 || request.getMaxCreateRevision() < 0;
+    }
+
+    /**
+     * Whether a single-key get can answer the query. A range that can hold no key also uses a get,
+     * only to obtain the response header.
+     */
+    boolean isGet() {
+        return keys.isEmpty() || (keys.isOne() && !isFiltered());
+    }
+
+    GetRequest get() {
+        return GetRequest.newBuilder().setContext(context()).setKey(keys.start()).build();
+    }
+
+    /** Translates the response to {@link #get}. */
+    Etcd.RangeResponse.Builder toEtcd(EtcdCall call, GetResponse found) {
+        var response = Etcd.RangeResponse.newBuilder().setHeader(call.header(found.getHeader()));
+        if (!found.hasKv() || keys.isEmpty()) return response;
+        KeyValue kv = found.getKv();
+        if (request.getKeysOnly()) kv = kv.toBuilder().clearValue().build();
+        if (!showsNoKeys()) response.addKvs(EtcdKeys.toEtcd(kv));
+        return response.setCount(1);
     }
 
     /** Translates the etcd range request into the Quorate read that fetches its keys. */
