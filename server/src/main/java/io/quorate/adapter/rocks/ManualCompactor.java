@@ -191,7 +191,7 @@ final class ManualCompactor implements AutoCloseable {
                 long garbage = deletedValues.get() * new BlobFiles(db, handle).bytesPerValue();
                 if (garbage < GarbageScan.GARBAGE_BYTES_MIN) return throttle.allowsRarePass(now);
             }
-            return hasDeletes || hasGarbage
+            return (hasDeletes || hasGarbage)
                     ? throttle.allowsPass(now)
                     : throttle.allowsPassForOverwrites(now);
         }
@@ -333,7 +333,8 @@ final class ManualCompactor implements AutoCloseable {
     /** Merges small files in the families that have one more after each flush. True if it did. */
     private boolean mergeSmallFiles() throws RocksDBException {
         for (FamilyPasses of : families) {
-            if (new BlobFiles(db, of.handle).areTooMany()) of.isRequested = true;
+            if (of.family == ColumnFamily.VALUES && new BlobFiles(db, of.handle).areTooMany())
+                of.isRequested = true;
             if (of.isAppendOnly() && mergeSmallFiles(of)) return true;
         }
         return false;

@@ -2,13 +2,20 @@ package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
 import io.quorate.core.store.StoreBatch;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,6 +23,9 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * A write batch, serialized in Java in RocksDB's own format (db/write_batch.cc: {@code sequence,
  * count, records}). So the whole batch takes one native call, and not one for each row.
+ *
+ * <p>Large values, those of the family VALUES, are not copied: their records are empty, and a list
+ * refers to them. A batch that has any is written through a {@link DirectBatch}.
  */
 final class RocksBatch implements StoreBatch {
 
@@ -33,7 +43,7 @@ final class RocksBatch implements StoreBatch {
     private static final int INITIAL_BYTES = 64 << 10;
 
     /** The largest buffer that is kept for reuse. */
-    private static final int REUSED_BYTES_MAX = 8 << 20;
+    static final int REUSED_BYTES_MAX = 8 << 20;
 
     private static final byte[] NO_BUFFER = new byte[0];
 
@@ -43,6 +53,8 @@ final class RocksBatch implements StoreBatch {
     private int at = HEADER_BYTES;
     private int count;
     private int deletedValues;
+    private final List<Bytes> largeValues = new ArrayList<>();
+    private int largeBytes;
     private final Set<ColumnFamily> putFamilies = EnumSet.noneOf(ColumnFamily.class);
     private final Set<ColumnFamily> deleteFamilies = EnumSet.noneOf(ColumnFamily.class);
 
@@ -59,6 +71,15 @@ final class RocksBatch implements StoreBatch {
 
     @Override
     public void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third) {
+        boolean isLarge = family == ColumnFamily.VALUES && second.isEmpty() && third.isEmpty();
+        if (isLarge) {
+            largeValues.add(first);
+            largeBytes += first.size();
+        }
+        writePut(family, key, isLarge ? Bytes.EMPTY : first, second, third);
+    }
+
+    private void writePut(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third) {
         int valueSize = first.size() + second.size() + third.size();
         ensureCapacity((long) RECORD_BYTES_MAX + key.size() + valueSize);
         begin(FAMILY_VALUE, family);
@@ -96,6 +117,8 @@ final class RocksBatch implements StoreBatch {
         at = HEADER_BYTES;
         count = 0;
         deletedValues = 0;
+        largeValues.clear();
+        largeBytes = 0;
         putFamilies.clear();
         deleteFamilies.clear();
     }
@@ -112,6 +135,42 @@ final class RocksBatch implements StoreBatch {
         return deletedValues;
     }
 
+    int bytes() {
+        return at + largeBytes;
+    }
+
+    boolean hasLargeValues() {
+        return !largeValues.isEmpty();
+    }
+
+    /** Adds all records to a native batch. {@code handles} is by {@link ColumnFamily#ordinal}. */
+    void copyTo(DirectBatch to, List<ColumnFamilyHandle> handles) throws RocksDBException {
+        var records = new RowReader(Bytes.wrap(buffer, HEADER_BYTES, at - HEADER_BYTES), "a batch");
+        Iterator<Bytes> large = largeValues.iterator();
+        for (int i = 0; i < count; i++) {
+            long tag = records.varint();
+            int ordinal = ordinalOf(records.varint());
+            ColumnFamilyHandle family = handles.get(ordinal);
+            Bytes key = records.sized();
+            if (tag == FAMILY_DELETION) {
+                to.rows.delete(family, key.toArray());
+            } else if (tag == FAMILY_RANGE_DELETION) {
+                to.rows.deleteRange(family, key.toArray(), records.sized().toArray());
+            } else {
+                Bytes inline = records.sized();
+                boolean isLarge = ordinal == ColumnFamily.VALUES.ordinal() && inline.isEmpty();
+                to.put(family, key, isLarge ? large.next() : inline);
+            }
+        }
+    }
+
+    private int ordinalOf(long familyId) {
+        int ordinal = 0;
+        while (familyIds[ordinal] != familyId) ordinal++;
+        return ordinal;
+    }
+
+    /** The batch in RocksDB's format. It must have no large values. */
     byte[] serialized() {
         byte[] whole = Arrays.copyOf(buffer, at);
         COUNT.set(whole, COUNT_AT, count);

@@ -7,6 +7,7 @@ import org.rocksdb.WriteBufferManager;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -66,6 +67,7 @@ public final class RocksBudget {
     private final Set<RocksStore> stores = ConcurrentHashMap.newKeySet();
     private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
+    private final AtomicReference<DirectBatch> spareDirectBatch = new AtomicReference<>();
     private final Executor thread;
     private final Set<RocksStore> awaitingCompaction = ConcurrentHashMap.newKeySet();
     private final ScheduledThreadPoolExecutor compactionThread =
@@ -125,6 +127,18 @@ public final class RocksBudget {
         return spareBuffer;
     }
 
+    /** An empty native batch. Hand it to {@link #recycle} afterwards. */
+    DirectBatch takeDirectBatch() {
+        return Objects.requireNonNullElseGet(spareDirectBatch.getAndSet(null), DirectBatch::new);
+    }
+
+    /** Keeps one native batch for all stores, unless it has grown too large. */
+    void recycle(DirectBatch used) {
+        boolean isSmall = used.rows.getDataSize() <= RocksBatch.REUSED_BYTES_MAX;
+        used.rows.clear();
+        if (!isSmall || !spareDirectBatch.compareAndSet(null, used)) used.close();
+    }
+
     /** The memory for a database that is about to be opened. */
     synchronized Memory acquireMemory() {
         if (users++ == 0) {
@@ -141,6 +155,7 @@ public final class RocksBudget {
         memory.orElseThrow().memtables().close();
         memory.orElseThrow().cache().close();
         memory = Optional.empty();
+        Optional.ofNullable(spareDirectBatch.getAndSet(null)).ifPresent(DirectBatch::close);
     }
 
     void opened(RocksStore store, Path directory, int filesMax) {

@@ -183,22 +183,39 @@ public final class RocksStore implements Store {
     @Override
     public boolean write(StoreBatch batch) {
         if (isThrottled()) return false;
-        byte[] serialized = ((RocksBatch) batch).serialized();
+        var rows = (RocksBatch) batch;
         guard.acquire();
-        try (WriteBatch rows = new WriteBatch(serialized)) {
+        try {
             long begun = System.nanoTime();
-            db.write(writeOptions, rows);
+            if (rows.hasLargeValues()) writeDirect(rows);
+            else writeSerialized(rows);
             listener.wrote().accept(System.nanoTime() - begun);
-            throttle.written(serialized.length);
-            if (compactor.isDueAfter((RocksBatch) batch)) tuning.budget().scheduleCompaction(this);
-            tuning.budget().wrote(serialized.length);
+            throttle.written(rows.bytes());
+            if (compactor.isDueAfter(rows)) tuning.budget().scheduleCompaction(this);
+            tuning.budget().wrote(rows.bytes());
             return true;
         } catch (RocksDBException failure) {
             if (!wouldWait(failure)) throw failed("a write", failure);
-            throttle.refused(serialized.length);
+            throttle.refused(rows.bytes());
             return false;
         } finally {
             guard.release();
+        }
+    }
+
+    private void writeSerialized(RocksBatch batch) throws RocksDBException {
+        try (var rows = new WriteBatch(batch.serialized())) {
+            db.write(writeOptions, rows);
+        }
+    }
+
+    private void writeDirect(RocksBatch batch) throws RocksDBException {
+        DirectBatch direct = tuning.budget().takeDirectBatch();
+        try {
+            batch.copyTo(direct, handles);
+            db.write(writeOptions, direct.rows);
+        } finally {
+            tuning.budget().recycle(direct);
         }
     }
 

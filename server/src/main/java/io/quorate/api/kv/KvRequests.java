@@ -26,6 +26,7 @@ import io.quorate.core.command.Version;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Payloads;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
@@ -101,7 +102,7 @@ final class KvRequests {
                 new Command.Put(
                         keyspace,
                         Requests.bytes(key),
-                        Requests.bytes(request.getValue()),
+                        Payloads.fromWire(request.getValue()),
                         request.getLease(),
                         Requests.nanos(request.getTtlMs()),
                         TxnRequests.previous(request.getReturnPrevious()));

@@ -15,6 +15,7 @@ import io.quorate.core.command.Operation;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Selection;
+import io.quorate.transport.Payloads;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.Txn;
@@ -70,7 +71,7 @@ record TxnRequests(int keyspace) {
         return new Command.Put(
                 keyspace,
                 Requests.bytes(put.getKey()),
-                Requests.bytes(put.getValue()),
+                Payloads.fromWire(put.getValue()),
                 put.getLease(),
                 Requests.nanos(put.getTtlMs()),
                 previous(put.getReturnPrevious()));

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * Changes that a store makes all at once or not at all. If a row is changed twice, the later change
- * wins. Calls copy the given bytes before they return.
+ * wins. Calls copy the given bytes before they return, except values of {@link
+ * ColumnFamily#VALUES}, which must stay unchanged until the batch is written.
  */
 public interface StoreBatch {
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreStats;
 
@@ -90,6 +91,34 @@ final class BlobFilesTest {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
         }
+    }
+
+    /** A batch with large values takes another way into RocksDB than one without. */
+    @Test
+    void aBatchWithLargeValuesKeepsTheOrderOfItsChanges() {
+        store.addValues();
+        write(
+                batch -> {
+                    for (ColumnFamily family : List.of(VALUES, ColumnFamily.LATEST)) {
+                        for (int i = 1; i <= 5; i++) batch.put(family, key(i), value(i));
+                        batch.delete(family, key(1));
+                        batch.deleteRange(family, key(2), key(4));
+                        batch.put(family, key(3), Bytes.EMPTY);
+                        batch.put(family, key(4), key(7), key(8), key(9));
+                    }
+                });
+        write(batch -> batch.put(VALUES, key(6), key(6)));
+        for (ColumnFamily family : List.of(VALUES, ColumnFamily.LATEST)) {
+            assertEquals(
+                    List.of(
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.of(Bytes.EMPTY),
+                            Optional.of(Bytes.utf8("000700080009")),
+                            Optional.of(value(5))),
+                    Stream.of(1, 2, 3, 4, 5).map(i -> store.get(family, key(i))).toList());
+        }
+        assertEquals(Optional.of(key(6)), store.get(VALUES, key(6)));
     }
 
     @Test
