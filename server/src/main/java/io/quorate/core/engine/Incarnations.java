@@ -18,6 +18,9 @@ public final class Incarnations {
 
     private final TreeMap<NodeId, Long> met = new TreeMap<>();
 
+    /** The last membership that had all known ids. A leader asks in each turn, so this is kept. */
+    private Members complete = Members.NONE;
+
     /**
      * Records a node's data directory id. If the table is full, drops the ids of non-members. That
      * is safe, because a node reports its id again if it later becomes a member.
@@ -25,6 +28,14 @@ public final class Incarnations {
     public void met(NodeId node, long incarnation, Members members) {
         if (met.size() >= NODES_MAX) met.keySet().retainAll(members.ids());
         met.put(node, incarnation);
+        complete = Members.NONE;
+    }
+
+    /** Whether a membership lacks an id that is known here. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged membership stays the same object.
+    public boolean areMissingIn(Members members) {
+        if (members != complete && members.withIncarnations(met) == members) complete = members;
+        return members != complete;
     }
 
     public SortedMap<NodeId, Long> all() {

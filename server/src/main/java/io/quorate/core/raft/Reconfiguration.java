@@ -163,10 +163,9 @@ final class Reconfiguration {
      */
     private boolean recordIncarnations() {
         Members members = state.members();
-        if (members.isJoint() || !state.isVoter()) return false;
-        Members known = members.withIncarnations(incarnations.all());
-        if (known == members) return false;
-        append(known);
+        if (!incarnations.areMissingIn(members) || members.isJoint() || !state.isVoter())
+            return false;
+        append(members.withIncarnations(incarnations.all()));
         recordIndex = state.memberships.index();
         return true;
     }
