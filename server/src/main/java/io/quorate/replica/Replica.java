@@ -5,6 +5,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Effect;
@@ -15,6 +16,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
@@ -90,6 +92,7 @@ public final class Replica implements GroupReplica {
     private boolean isNew;
     private boolean isInstalling;
     private boolean isCommitAwaited;
+    private boolean allowsLeadershipChecks;
     private long timedOutTerm;
     private long nowNanos;
 
@@ -301,6 +304,7 @@ public final class Replica implements GroupReplica {
         if (mustNotLead()) updateHealth();
         if (isNew) step(new Input.GroupCreated());
         isNew = false;
+        allowLeadershipChecks();
         if (!engineView.leads()) leaderHealth.follows(nowNanos);
         ports.watches().tick(nowNanos, isFed());
         for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
@@ -329,6 +333,29 @@ public final class Replica implements GroupReplica {
         corruptionChecker.turnEnds(nowNanos);
         ports.watches().turnEnds(engineView.round());
         ports.outbox().flush();
+    }
+
+    private void allowLeadershipChecks() {
+        if (allowsLeadershipChecks) return;
+        allowsLeadershipChecks = state.clusterVersion() >= ClusterVersion.WITH_LEADERSHIP_CHECKS;
+        if (allowsLeadershipChecks) step(new Input.AllowLeadershipChecks());
+    }
+
+    /** Answers a leadership check, or drops the response to one that a quorum has confirmed. */
+    @Override
+    public boolean handleAtOnce(NodeId from, PeerMessage message) {
+        if (message instanceof LeadershipCheck.Response late)
+            return !engineView.awaitsReadRound(late.round());
+        if (!(message instanceof LeadershipCheck.Request check)) return false;
+        confirm(from, check);
+        ports.outbox().flush();
+        return true;
+    }
+
+    private void confirm(NodeId leader, LeadershipCheck.Request check) {
+        if (!check.isConfirmedBy(engineView, leader)) return;
+        ports.outbox()
+                .send(group, leader, new LeadershipCheck.Response(check.term(), check.round()));
     }
 
     /** Tells the outbox of a changed membership, so that it connects to the current members. */
@@ -412,6 +439,7 @@ public final class Replica implements GroupReplica {
             case SnapshotMessage message -> snapshots.receive(nowNanos, from, message);
             case DigestMessage message -> corruptionChecker.receive(from, message);
             case ReplicaHealth.Report report -> health.receive(nowNanos, from, report.health());
+            case LeadershipCheck.Request check -> confirm(from, check);
             case ReadBarrier barrier -> writes.enqueue(nowNanos, barrier);
             case PeerMessage message -> step(new Input.Received(from, message));
         }

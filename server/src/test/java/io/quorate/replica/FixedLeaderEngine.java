@@ -101,6 +101,7 @@ final class FixedLeaderEngine implements Engine {
                     Input.ConnectionClosed _,
                     Input.GroupCreated _,
                     Input.AnnounceCommit _,
+                    Input.AllowLeadershipChecks _,
                     Input.TimeoutSlack _,
                     Input.Unhealthy _,
                     Input.Resign _ -> {}

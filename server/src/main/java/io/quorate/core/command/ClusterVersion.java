@@ -66,6 +66,9 @@ public final class ClusterVersion {
     /** The version since which a store may keep large values apart from their keys. */
     public static final int WITH_SEPARATE_VALUES = 9;
 
+    /** The version since which a leader confirms reads without a full heartbeat. */
+    public static final int WITH_LEADERSHIP_CHECKS = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

@@ -27,6 +27,15 @@ public interface EngineView {
     /** The membership in force. The same object is returned until the members change. */
     Members members();
 
+    /** Whether a response to this read round may still be needed. If not, it can be dropped. */
+    default boolean awaitsReadRound(long round) {
+        return true;
+    }
+
+    default boolean isMending() {
+        return role() == EngineStatus.Role.MENDING;
+    }
+
     default boolean leads() {
         return role() == EngineStatus.Role.LEADER;
     }

@@ -115,6 +115,9 @@ public sealed interface Input {
      */
     record AnnounceCommit() implements Input {}
 
+    /** Lets a leader confirm reads by {@link LeadershipCheck}, which all members now understand. */
+    record AllowLeadershipChecks() implements Input {}
+
     /**
      * Extends the election timeout by this much, for a slow cluster. The extension applies to
      * timers that are already running, but not to leader leases.

@@ -79,6 +79,11 @@ public final class ReadRounds {
         arrived.add(reader);
     }
 
+    /** Whether a response to this round could still confirm a read. */
+    public boolean awaits(long round) {
+        return !rounds.isEmpty() && rounds.getFirst().number() <= round;
+    }
+
     /** Whether to begin a heartbeat round: a read is waiting, and not too many rounds are open. */
     public boolean canBeginRound() {
         return !arrived.isEmpty() && rounds.size() < roundsMax;

@@ -5,6 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Proposal;
 import io.quorate.core.engine.ReadRounds;
@@ -133,6 +134,11 @@ final class Leadership {
         lease.acknowledged(peer.get(), response);
     }
 
+    void receive(NodeId from, LeadershipCheck.Response response) {
+        if (response.term() != commander.round) return;
+        peers.find(from).ifPresent(peer -> peer.checked(response.round()));
+    }
+
     /**
      * Whether this leader may keep its ballot after a peer reports a chosen value. The leader must
      * have proposed the same value in that slot. If it proposed another value, its followers would
@@ -211,6 +217,8 @@ final class Leadership {
             if (values.isEmpty()) break;
             sendAccept(peer, values);
         }
+        if (peer.needsOnlyCheck(learner, reads.lastRound()))
+            peer.send(new LeadershipCheck.Request(commander.round, reads.lastRound()));
         if (peer.isHeartbeatDue(learner, reads.lastRound())) sendAccept(peer, List.of());
     }
 

@@ -26,6 +26,9 @@ final class PaxosContext {
     /** Extra time after the election timeout before a peer's silence counts as a failure. */
     long slackNanos;
 
+    /** Whether all members understand leadership checks. */
+    boolean allowsLeadershipChecks;
+
     private List<Effect> effects = new ArrayList<>();
     private long nowNanos;
     private long lastFetch;

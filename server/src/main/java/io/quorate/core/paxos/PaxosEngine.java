@@ -9,6 +9,7 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
@@ -103,6 +104,8 @@ public final class PaxosEngine implements Engine {
         advanceTo(nowNanos);
         switch (input) {
             case Input.Tick() -> tick();
+            case Input.Received(NodeId from, LeadershipCheck.Response response) ->
+                    proposer.leading().ifPresent(leadership -> leadership.receive(from, response));
             case Input.Received(NodeId from, PeerMessage message) -> receive(from, message);
             case Input.Propose propose -> requests.propose(propose.proposals());
             case Input.Read(long ticket) -> requests.read(ticket);
@@ -112,6 +115,7 @@ public final class PaxosEngine implements Engine {
             case Input.TimeoutSlack _ -> {}
             case Input.Resign() -> proposer.resign();
             case Input.AnnounceCommit() -> learner.announce();
+            case Input.AllowLeadershipChecks() -> context.allowsLeadershipChecks = true;
             case Input.GroupCreated() -> proposer.beginSoon("the group is new");
             case Input.Persisted(long ticket) -> persisted(ticket);
             case Input.Applied(long slot) -> applied(slot);

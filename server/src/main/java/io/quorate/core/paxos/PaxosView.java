@@ -69,6 +69,11 @@ final class PaxosView implements EngineView {
         return roles.learner().members();
     }
 
+    @Override
+    public boolean awaitsReadRound(long round) {
+        return proposer.leading().filter(it -> it.reads.awaits(round)).isPresent();
+    }
+
     EngineStatus copy() {
         LogId last = last();
         return new EngineStatus(

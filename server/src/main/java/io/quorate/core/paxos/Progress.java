@@ -2,6 +2,8 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 
@@ -116,6 +118,28 @@ final class Progress {
         sentAtNanos = context.nowNanos();
         sentLearned = message.learned();
         sentRound = message.readRound();
+    }
+
+    void send(LeadershipCheck.Request check) {
+        context.emit(new Effect.Send(id, check));
+        sentRound = check.round();
+    }
+
+    /** Records the response to a leadership check. A round that was never sent is ignored. */
+    void checked(long round) {
+        if (round <= sentRound) confirmedRound = Math.max(confirmedRound, round);
+    }
+
+    /**
+     * Whether a new read round is all that the member lacks. One that lacks the commit index gets a
+     * heartbeat instead, because its own reads may wait for that index. Leases need heartbeats too.
+     */
+    boolean needsOnlyCheck(Learner learner, long readRound) {
+        return context.allowsLeadershipChecks
+                && context.config.leaseNanos() == 0
+                && sentRound < readRound
+                && sentLearned >= learner.learned()
+                && !isHeartbeatDue(learner, sentRound);
     }
 
     /** Whether a heartbeat is due. Waiting reads or a new membership make one due at once. */

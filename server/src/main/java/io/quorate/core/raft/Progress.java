@@ -159,6 +159,15 @@ final class Progress {
         sentRound = round;
     }
 
+    void sentCheck(long round) {
+        sentRound = round;
+    }
+
+    /** Records the response to a leadership check. A round that was never sent is ignored. */
+    void checked(long round) {
+        if (round <= sentRound) ackedRound = Math.max(ackedRound, round);
+    }
+
     void sentEntries(long nowNanos, LogId last, int bytes) {
         lastSentEntry = last;
         isCheckingLoss = false;

@@ -10,6 +10,7 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
@@ -70,7 +71,6 @@ public final class RaftEngine implements Engine {
             RandomGenerator random,
             LogMemory memory) {
         state = new RaftState(config, self, recovered, memory);
-        view = new RaftView(state);
         election = new Election(state, random);
         commitTracker = new CommitTracker(state);
         follower = new Follower(state, commitTracker);
@@ -80,6 +80,7 @@ public final class RaftEngine implements Engine {
         lease = new LeaderLease(state, replication, transfer);
         reads = new Reads(state, replication, lease, random.nextLong());
         appender = new ProposalAppender(state, transfer);
+        view = new RaftView(state, reads);
     }
 
     @Override
@@ -115,6 +116,8 @@ public final class RaftEngine implements Engine {
         }
         switch (input) {
             case Input.Tick() -> tick();
+            case Input.Received(NodeId from, LeadershipCheck.Response response) ->
+                    replication.receive(from, response);
             case Input.Received(NodeId from, PeerMessage message) -> receive(from, message);
             case Input.Propose propose -> appender.propose(propose.proposals());
             case Input.Read(long ticket) -> reads.read(ticket);
@@ -137,6 +140,7 @@ public final class RaftEngine implements Engine {
             case Input.TimeoutSlack _ -> {}
             case Input.Resign() -> resign();
             case Input.AnnounceCommit() -> state.announcedIndex = state.commitIndex();
+            case Input.AllowLeadershipChecks() -> replication.allowLeadershipChecks();
             case Input.GroupCreated() -> election.campaignSoon("the group is new");
             case Input.TurnEnds() -> turnEnds();
         }

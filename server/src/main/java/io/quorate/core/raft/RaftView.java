@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.Optional;
 
 /** A Raft server's role, term and indexes, in the form that Raft and Paxos share. */
-record RaftView(RaftState state) implements EngineView {
+record RaftView(RaftState state, Reads reads) implements EngineView {
 
     @Override
     public EngineStatus.Role role() {
@@ -40,6 +40,16 @@ record RaftView(RaftState state) implements EngineView {
     @Override
     public Members members() {
         return state.members();
+    }
+
+    @Override
+    public boolean awaitsReadRound(long round) {
+        return reads.awaits(round);
+    }
+
+    @Override
+    public boolean isMending() {
+        return state.repair.isUnderWay();
     }
 
     /** A copy of the engine's status, which on a leader includes the followers' progress. */

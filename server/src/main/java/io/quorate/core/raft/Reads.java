@@ -94,6 +94,10 @@ final class Reads {
         rounds.renewLease();
     }
 
+    boolean awaits(long round) {
+        return rounds.awaits(round);
+    }
+
     void confirm() {
         rounds.confirm(this::isEchoed);
     }

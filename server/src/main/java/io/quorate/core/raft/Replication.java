@@ -6,6 +6,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
@@ -34,6 +35,7 @@ final class Replication {
     private final RaftState state;
     private final TreeMap<NodeId, Progress> followers = new TreeMap<>();
     private final RemovedFollowers removedFollowers;
+    private boolean sendsChecks;
 
     Replication(RaftState state) {
         this.state = state;
@@ -152,6 +154,16 @@ final class Replication {
         }
     }
 
+    /** From now on, reads need no full heartbeat, unless the leader needs one for its lease. */
+    void allowLeadershipChecks() {
+        sendsChecks = !state.config.isLeaseOn();
+    }
+
+    void receive(NodeId from, LeadershipCheck.Response response) {
+        if (response.term() != state.currentTerm()) return;
+        find(from).ifPresent(follower -> follower.checked(response.round()));
+    }
+
     private void noteMalformed(NodeId from, String why) {
         state.effects.note(new Event.MalformedMessage(from, why));
     }
@@ -191,6 +203,11 @@ final class Replication {
     private void turnEnds(Progress follower, long round, long heldByAll) {
         checkForLoss(follower, round, heldByAll);
         boolean isSent = sendEntries(follower, round, heldByAll);
+        if (!isSent && needsOnlyCheck(follower, round)) {
+            var check = new LeadershipCheck.Request(state.currentTerm(), round);
+            state.effects.add(new Effect.Send(follower.peer, check));
+            follower.sentCheck(round);
+        }
         if (!isSent && isHeartbeatDue(follower, round)) {
             send(follower, knownMatch(follower), List.of(), round, heldByAll);
         }
@@ -262,6 +279,18 @@ final class Replication {
         if (index == 0) return Optional.of(LogId.NONE);
         if (follower.fetchedLast().index() == index) return Optional.of(follower.fetchedLast());
         return state.log.knowsTermAt(index) ? Optional.of(state.log.idAt(index)) : Optional.empty();
+    }
+
+    /**
+     * Whether a new read round is all that the follower lacks. A follower that lacks the commit
+     * index gets a heartbeat instead, because its own reads may wait for that index.
+     */
+    private boolean needsOnlyCheck(Progress follower, long round) {
+        return sendsChecks
+                && follower.sentRound() < round
+                && follower.sentCommit() >= state.commitIndex()
+                && !follower.missesCommit(state.commitIndex())
+                && !state.isHeartbeatDueSince(follower.sentAtNanos());
     }
 
     private boolean isHeartbeatDue(Progress follower, long round) {

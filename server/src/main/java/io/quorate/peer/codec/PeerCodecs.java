@@ -1,5 +1,6 @@
 package io.quorate.peer.codec;
 
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.peer.MessageKind;
 import io.quorate.peer.PeerCodec;
@@ -26,11 +27,30 @@ public final class PeerCodecs {
                                             Payloads.fromWire(wire.getReadBarrier().getFrom()),
                                             Payloads.fromWire(wire.getReadBarrier().getTo()))));
 
+    private static final MessageKind<LeadershipCheck> LEADERSHIP_CHECK =
+            new MessageKind<>(
+                    LeadershipCheck.class,
+                    BodyCase.LEADERSHIP_CHECK,
+                    (wire, check) ->
+                            wire.setLeadershipCheck(
+                                    io.quorate.peer.v1.LeadershipCheck.newBuilder()
+                                            .setTerm(check.term())
+                                            .setRound(check.round())
+                                            .setIsResponse(
+                                                    check instanceof LeadershipCheck.Response)),
+                    wire -> {
+                        var check = wire.getLeadershipCheck();
+                        return check.getIsResponse()
+                                ? new LeadershipCheck.Response(check.getTerm(), check.getRound())
+                                : new LeadershipCheck.Request(check.getTerm(), check.getRound());
+                    });
+
     /** The codec for what may be relayed to another site: a leader's messages to learners. */
     private static final PeerCodec RELAYED =
             new PeerCodec(
                     RaftCodec.KIND,
                     PaxosCodec.KIND,
+                    LEADERSHIP_CHECK,
                     DigestCodec.DIGEST,
                     DigestCodec.HEALTH,
                     READ_BARRIER);
@@ -39,6 +59,7 @@ public final class PeerCodecs {
             new PeerCodec(
                     RaftCodec.KIND,
                     PaxosCodec.KIND,
+                    LEADERSHIP_CHECK,
                     DynamoCodec.ENVELOPE,
                     DynamoCodec.CHANGE_REQUEST,
                     SnapshotCodec.KIND,

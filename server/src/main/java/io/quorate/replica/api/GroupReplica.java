@@ -1,6 +1,7 @@
 package io.quorate.replica.api;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.PeerMessage;
 
 import java.util.Queue;
 
@@ -15,6 +16,14 @@ public interface GroupReplica {
      * the event loop's monotonic clock, in nanoseconds.
      */
     void turn(long now, Queue<ReplicaInput> inputs);
+
+    /**
+     * Handles a peer's message without a turn, if it changes nothing in the replica. Returns false
+     * if the message needs a turn. Called only while no other input waits.
+     */
+    default boolean handleAtOnce(NodeId from, PeerMessage message) {
+        return false;
+    }
 
     /**
      * When the replica needs its next {@link ReplicaInput.Tick}, on the event loop's clock. The

@@ -162,7 +162,7 @@ public final class GroupScheduler implements Mailboxes {
         Slot slot = slots.get(group);
         if (input instanceof ReplicaInput.Persisted(long ticket)) watchdog.persisted(group, ticket);
         if (!(input instanceof ReplicaInput.Request request)) {
-            if (slot != null) deliver(slot, input);
+            if (slot != null && !handleAtOnce(slot, input)) deliver(slot, input);
         } else if (slot == null || refusal.isPresent()) {
             request.refuse(refusal.orElse(new Failure.NotLeader(Optional.empty())));
         } else if (request instanceof ReplicaInput.RingCall ring
@@ -177,6 +177,12 @@ public final class GroupScheduler implements Mailboxes {
             slot.requests++;
             deliver(slot, request);
         }
+    }
+
+    private static boolean handleAtOnce(Slot slot, ReplicaInput input) {
+        return slot.mailbox.isEmpty()
+                && input instanceof ReplicaInput.FromPeer peer
+                && slot.replica.handleAtOnce(peer.from(), peer.message());
     }
 
     /** Why this node is fenced, that is, limited to eventual reads; empty if it is not. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
@@ -80,6 +81,41 @@ class ReadTest {
         n1.reads(1);
         n1.reads(2);
         assertEquals(List.of("serve read 1 at 1", "serve read 2 at 1"), n1.receives(3, echo(2, 2)));
+    }
+
+    /** A leader that may send leadership checks, and whose followers know its commit index. */
+    private static RaftFixture checkingLeader() {
+        var n1 = leader();
+        n1.run(new Input.AllowLeadershipChecks());
+        assertEquals(round(1), n1.reads(1));
+        n1.receives(2, echo(2, 1));
+        return n1;
+    }
+
+    private static List<String> checked(RaftFixture leader, int by, long term, long round) {
+        var response = new LeadershipCheck.Response(term, round);
+        return leader.run(new Input.Received(RaftFixture.n(by), response));
+    }
+
+    @Test
+    void aLeadershipCheckConfirmsOnlyItsOwnTermAndTheRoundsUpToItsOwn() {
+        var n1 = checkingLeader();
+        assertEquals(
+                List.of("send n2 Request[term=2, round=2]", "send n3 Request[term=2, round=2]"),
+                n1.reads(2));
+        assertEquals(List.of(), checked(n1, 2, 2, 1));
+        assertEquals(List.of(), checked(n1, 2, 1, 2));
+        assertEquals(List.of(), checked(n1, 2, 2, 3));
+        assertEquals(List.of("serve read 2 at 1"), checked(n1, 3, 2, 2));
+    }
+
+    /** A check resets no election timer, so reads must not take the place of heartbeats. */
+    @Test
+    void aDueHeartbeatCarriesTheRoundItself() {
+        var n1 = checkingLeader();
+        n1.reads(2);
+        n1.passes(100);
+        assertEquals(round(3), n1.reads(3));
     }
 
     /** One response of five is no quorum; learners' responses never count. */
