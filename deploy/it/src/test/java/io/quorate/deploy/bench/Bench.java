@@ -34,6 +34,7 @@ import java.util.Locale;
             RollingRestart.class,
             SnapshotLatency.class,
             CompactionLatency.class,
+            Overwrites.class,
             PausedFollower.class,
             DueLeases.class,
             TenMillionKeys.class,
@@ -62,6 +63,7 @@ public final class Bench {
         var line =
                 new CommandLine(new Bench())
                         .registerConverter(int.class, Bench::number)
+                        .registerConverter(Load.class, Load::parse)
                         .registerConverter(Store.class, Store::named)
                         .registerConverter(Participant.Choice.class, Participant.Choice::parse);
         try {

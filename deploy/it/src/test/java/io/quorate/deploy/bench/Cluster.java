@@ -255,6 +255,11 @@ final class Cluster implements AutoCloseable {
         return pids().stream().map(ProcessStats::compilerCpu).reduce(Duration.ZERO, Duration::plus);
     }
 
+    /** The bytes that the average node has written to its disk. */
+    long writtenBytes() {
+        return pids().stream().mapToLong(ProcessStats::writtenBytes).sum() / nodes.size();
+    }
+
     /** The resident memory of the node that has most. */
     long residentBytesMax() {
         return pids().stream().mapToLong(ProcessStats::residentBytes).max().orElseThrow();

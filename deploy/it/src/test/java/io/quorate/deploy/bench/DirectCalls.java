@@ -30,6 +30,7 @@ final class DirectCalls {
                 .disableRetry()
                 .eventLoopGroup(loop)
                 .channelType(EpollSocketChannel.class)
+                .maxInboundMessageSize(Integer.MAX_VALUE)
                 .flowControlWindow(4 * 1024 * 1024)
                 .build();
     }

@@ -19,6 +19,7 @@ import io.quorate.etcd.MaintenanceGrpc;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -27,6 +28,7 @@ import java.util.stream.IntStream;
 final class EtcdTarget implements Failover.Writer {
 
     private static final int VALUES = 64;
+    private static final int PAGE_KEYS = 500;
     private static final int SHRINK_LEASES = 3;
     private static final long READ_MILLIS = 2_000;
     private static final long ATTEMPT_MILLIS = 100;
@@ -150,7 +152,25 @@ final class EtcdTarget implements Failover.Writer {
                 n ->
                         range(KvTarget.key(0))
                                 .setRangeEnd(ByteString.copyFromUtf8("~" + n))
-                                .setLimit(500)
+                                .setLimit(PAGE_KEYS)
+                                .build());
+    }
+
+    /** Lists the first keys again and again, a page for each request, as Kubernetes does. */
+    Target allPages(int keys) {
+        var first = new AtomicInteger();
+        return target(
+                KVGrpc.getRangeMethod(),
+                _ ->
+                        range(
+                                        KvTarget.key(
+                                                first.getAndUpdate(
+                                                        at ->
+                                                                at + PAGE_KEYS < keys
+                                                                        ? at + PAGE_KEYS
+                                                                        : 0)))
+                                .setRangeEnd(ByteString.copyFromUtf8(KvTarget.key(keys)))
+                                .setLimit(PAGE_KEYS)
                                 .build());
     }
 

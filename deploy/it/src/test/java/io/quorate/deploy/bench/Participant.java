@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * One store of a {@link StoreComparison}: a cluster and its client, which run only in their turn.
  */
-record Participant(String name, Side side) {
+record Participant(String name, Store store, Side side) {
     /** The keyspace of {@link Store#RING}. */
     static final String RING = "ring";
 
@@ -54,7 +54,7 @@ record Participant(String name, Side side) {
                         ? Program.bench(Rivals.java(directory), words)
                         : Program.bench(words);
         var _ = client.readLine();
-        return new Participant(choice.name, new Side(cluster, client));
+        return new Participant(choice.name, store, new Side(cluster, client));
     }
 
     private static Cluster startQuorate(Choice choice, Path directory, int members) {
@@ -77,7 +77,7 @@ record Participant(String name, Side side) {
     }
 
     /** Continues all its processes for one turn, and stops them again. */
-    Turn take(String load, int clients, Duration length) throws IOException {
+    Turn take(Load load, int clients, Duration length) throws IOException {
         side.signal("CONT");
         side.load().send(load + " " + clients + " " + length.toMillis());
         Turn turn = new Gson().fromJson(side.load().readLine(), Turn.class);

@@ -15,8 +15,9 @@ import java.util.List;
  */
 record Side(Cluster cluster, Program load) {
 
-    /** The processor time that a side has taken up to a moment. */
-    record Usage(long atNanos, Duration nodes, Duration compilers, Duration client) {
+    /** The processor time that a side has taken up to a moment, and what a node has written. */
+    record Usage(
+            long atNanos, Duration nodes, Duration compilers, Duration client, long writtenBytes) {
 
         /** The share of the nodes' time since {@code before} that their JIT compilers took. */
         double compilerPercentSince(Usage before) {
@@ -30,7 +31,8 @@ record Side(Cluster cluster, Program load) {
                 System.nanoTime(),
                 cluster.cpu(),
                 cluster.compilerCpu(),
-                ProcessStats.cpu(load.process().pid()));
+                ProcessStats.cpu(load.process().pid()),
+                cluster.writtenBytes());
     }
 
     /** Lets each side run once for this long. The last one goes on running. */

@@ -43,15 +43,19 @@ import java.util.stream.IntStream;
                 The last two need: mvn -q -DskipTests package -Privals
                 STORE@DIRECTORY runs the nodes of another distribution of Quorate.
 
-                Loads:
-                  put        always the first
+                Loads, in the order given:
+                  put        fills the store; it always runs first
                   get        linearizable; in a ring at R=2
                   stale-get  eventual or serializable; in a ring at R=1
                   put-1      puts of one client
-                  page       the first 500 keys with the count of all; etcd's API only
+                Only etcd and etcd-api take part in these, so name them last:
+                  page       the first 500 keys with the count of all
+                  put:BYTES  puts of this size, to the first 10,000 keys
+                  list       the first 10,000 keys in pages of 500; counts pages
+
+                "writes" is how often a node writes a value's size to its disk for each put.
                 """)
 final class StoreComparison extends Scenario {
-    private static final List<String> LOADS = List.of("put", "get", "stale-get", "put-1", "page");
 
     /** A new cluster is judged by so many seconds. */
     private static final int COLD_SECONDS = 15;
@@ -68,7 +72,7 @@ final class StoreComparison extends Scenario {
     List<Participant.Choice> stores;
 
     @Option(names = "--loads", split = ",", description = "The loads.")
-    List<String> loads = List.of("put", "get", "put-1");
+    List<Load> loads = List.of(Load.PUT, Load.parse("get"), Load.parse("put-1"));
 
     @Option(names = "--warmup", description = "The longest warm-up of each load, in seconds.")
     int warmup = 600;
@@ -91,41 +95,39 @@ final class StoreComparison extends Scenario {
     @Option(names = "--members", description = "Nodes of each cluster.")
     int members = 3;
 
+    /** The stores that take part in the current load. */
     private final List<Participant> all = new ArrayList<>();
+
     private final List<String> failures = new ArrayList<>();
     private int turnsPerSecond;
 
     @Override
     void measure() throws IOException {
-        check(LOADS.containsAll(loads), "the loads are " + LOADS);
-        check(
-                !loads.contains("page")
-                        || stores.stream()
-                                .allMatch(
-                                        one ->
-                                                one.store() == Store.ETCD
-                                                        || one.store() == Store.ETCD_API),
-                "only etcd and etcd-api serve pages");
-        turnsPerSecond = Math.ceilDiv(stores.size(), (int) Participant.PAUSE_MAX.toSeconds());
+        for (Load load : loads) {
+            check(
+                    stores.stream().anyMatch(one -> load.isServedBy(one.store())),
+                    "only etcd and etcd-api serve " + load);
+        }
         for (Participant.Choice choice : stores) {
             System.err.println("starting " + choice.name());
             all.add(Participant.start(choice, directory(), members, keys, valueBytes));
         }
         all.forEach(one -> one.side().signal("STOP"));
-        List<List<Turn>> first = warmUp("put");
-        reportWarmUp(first);
-        while (!first.stream().allMatch(turns -> turns.getLast().hasAllKeys()))
-            first = takeTurns("put", 1);
-        for (String load : LOADS) {
-            if (!loads.contains(load)) continue;
-            if (!load.equals("put")) warmUp(load);
+        reportWarmUp(warmUp(Load.PUT));
+        for (Load load : loads) {
+            all.removeIf(one -> !load.isServedBy(one.store()));
+            if (!load.equals(Load.PUT)) warmUp(load);
             measure(load);
         }
         check(failures.isEmpty(), "requests failed, so the figures say little: " + failures);
     }
 
-    /** Runs a load until all nodes are warm, or the time is up. Returns each store's turns. */
-    private List<List<Turn>> warmUp(String load) throws IOException {
+    /**
+     * Runs a load until all nodes are warm, or the time is up. A load of puts then goes on until it
+     * has put each key. Returns each store's turns of the warm-up.
+     */
+    private List<List<Turn>> warmUp(Load load) throws IOException {
+        turnsPerSecond = Math.ceilDiv(all.size(), (int) Participant.PAUSE_MAX.toSeconds());
         List<List<Turn>> turns = all.stream().<List<Turn>>map(_ -> new ArrayList<>()).toList();
         int done = 0;
         int warmSteps = 0;
@@ -143,6 +145,9 @@ final class StoreComparison extends Scenario {
             done += step;
         }
         print("%n%s: %s after %d s", load, warmSteps < 2 ? "not warm" : "warm", done);
+        List<List<Turn>> last = turns;
+        while (load.isPut() && !last.stream().allMatch(its -> its.getLast().hasAllKeys()))
+            last = takeTurns(load, 1);
         return turns;
     }
 
@@ -151,13 +156,13 @@ final class StoreComparison extends Scenario {
     }
 
     /** Returns the turns of each store. */
-    private List<List<Turn>> takeTurns(String load, int secondsOfEach) throws IOException {
+    private List<List<Turn>> takeTurns(Load load, int secondsOfEach) throws IOException {
         List<List<Turn>> turns = all.stream().<List<Turn>>map(_ -> new ArrayList<>()).toList();
         Duration length = Duration.ofSeconds(1).dividedBy(turnsPerSecond);
-        int callers = load.equals("put-1") || load.equals("page") ? 1 : clients;
+        int callers = load.hasOneClient() ? 1 : clients;
         for (int left = secondsOfEach * turnsPerSecond; left > 0; left--) {
             for (int i = 0; i < all.size(); i++) {
-                Turn turn = all.get(i).take(load.equals("put-1") ? "put" : load, callers, length);
+                Turn turn = all.get(i).take(load, callers, length);
                 if (!turn.errors().isEmpty())
                     failures.add(load + ", " + all.get(i).name() + ": " + turn.errors());
                 turns.get(i).add(turn);
@@ -189,7 +194,7 @@ final class StoreComparison extends Scenario {
         }
     }
 
-    private void measure(String load) throws IOException {
+    private void measure(Load load) throws IOException {
         List<Usage> before = usages();
         List<List<Turn>> turns = takeTurns(load, rounds * seconds);
         List<List<Double>> rates =
@@ -201,7 +206,7 @@ final class StoreComparison extends Scenario {
                                                 .toList())
                         .toList();
         printHead(
-                load,
+                load.toString(),
                 "a second",
                 "ratio",
                 "p50, ms",
@@ -209,13 +214,18 @@ final class StoreComparison extends Scenario {
                 "nodes, µs",
                 "compilers, %",
                 "client, µs",
-                "MiB");
+                "MiB",
+                "writes");
         for (int i = 0; i < all.size(); i++) {
             List<Double> its = rates.get(i);
             Usage after = all.get(i).side().usage();
             double requests = (double) Turn.requestsOf(turns.get(i));
+            double writes =
+                    (after.writtenBytes() - before.get(i).writtenBytes())
+                            / requests
+                            / load.valueBytes().orElse(valueBytes);
             print(
-                    "| %s | %s | %s | %.2f | %.1f | %.2f | %.0f | %.1f | %d |",
+                    "| %s | %s | %s | %.2f | %.1f | %.2f | %.0f | %.1f | %d | %s |",
                     all.get(i).name(),
                     Samples.of(its, rate -> rate).spread("%,.0f"),
                     Samples.of(
@@ -227,7 +237,8 @@ final class StoreComparison extends Scenario {
                     after.nodes().minus(before.get(i).nodes()).toNanos() / 1e3 / requests,
                     after.compilerPercentSince(before.get(i)),
                     after.client().minus(before.get(i).client()).toNanos() / 1e3 / requests,
-                    all.get(i).side().cluster().residentBytesMax() >> 20);
+                    all.get(i).side().cluster().residentBytesMax() >> 20,
+                    load.isPut() ? "%.2f".formatted(writes) : "");
         }
     }
 }

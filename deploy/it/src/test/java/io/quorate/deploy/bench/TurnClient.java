@@ -25,11 +25,13 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -53,8 +55,10 @@ final class TurnClient implements Callable<Integer> {
 
     private final SplittableRandom random = new SplittableRandom(1);
 
-    /** The first puts go through all keys, so that every get finds one. */
+    /** The first puts of each size go through all keys, so that every read finds them. */
     private int keysPut;
+
+    private int lastValueBytes;
 
     private Runnable beforeReads = () -> {};
 
@@ -62,38 +66,52 @@ final class TurnClient implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, ReflectiveOperationException {
         PrintStream answers = System.out;
         System.setOut(System.err); // A library may print too.
-        Map<String, Target> loads =
+        Function<Load, Target> newTarget =
                 switch (store) {
-                    case QUORATE, UNARY, PAXOS, RING, UNARY_RING, GROUPS -> ofJavaClient();
+                    case QUORATE, UNARY, PAXOS, RING, UNARY_RING, GROUPS -> byKind(ofJavaClient());
                     case ETCD, ETCD_API -> ofEtcdClient();
-                    case RHEAKV, ZOOKEEPER -> Rivals.loads(store, endpoints, valueBytes);
+                    case RHEAKV, ZOOKEEPER -> byKind(Rivals.loads(store, endpoints, valueBytes));
                 };
+        Map<Load, Target> targets = new HashMap<>();
         answers.println("connected");
         var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             List<String> words = Splitter.on(' ').splitToList(line);
-            boolean isPut = words.get(0).equals("put");
-            if (!isPut) beforeReads.run();
-            Target target = choosingKeys(loads.get(words.get(0)), isPut);
-            Turn turn = run(target, Integer.parseInt(words.get(1)), Long.parseLong(words.get(2)));
+            Load load = Load.parse(words.get(0));
+            Target target = targets.computeIfAbsent(load, newTarget);
+            Turn turn =
+                    run(load, target, Integer.parseInt(words.get(1)), Long.parseLong(words.get(2)));
             answers.println(new Gson().toJson(turn));
         }
         return 0;
     }
 
-    private Turn run(Target target, int clients, long millis) throws InterruptedException {
-        var loop = new ClosedLoop(target, clients, keys);
+    private static Function<Load, Target> byKind(Map<String, Target> targets) {
+        return load -> targets.get(load.isPut() ? "put" : load.kind());
+    }
+
+    private Turn run(Load load, Target target, int clients, long millis)
+            throws InterruptedException {
+        if (load.isPut()) {
+            int bytes = load.valueBytes().orElse(valueBytes);
+            if (bytes != lastValueBytes) keysPut = 0;
+            lastValueBytes = bytes;
+        } else {
+            beforeReads.run();
+        }
+        int used = load.keys(keys);
+        var loop = new ClosedLoop(choosingKeys(target, load.isPut(), used), clients, used);
         long begunNanos = System.nanoTime();
         BenchReport report = loop.runAndDrain(TimeUnit.MILLISECONDS.toNanos(millis));
-        return Turn.of(loop.soFar(), System.nanoTime() - begunNanos, report, keysPut == keys);
+        return Turn.of(loop.soFar(), System.nanoTime() - begunNanos, report, keysPut >= used);
     }
 
     /** Each new loop would draw the same keys again. */
-    private Target choosingKeys(Target target, boolean isPut) {
+    private Target choosingKeys(Target target, boolean isPut, int used) {
         return new Target() {
             @Override
             public void issue(long n, Completion done) {
-                target.issue(isPut && keysPut < keys ? keysPut++ : random.nextInt(keys), done);
+                target.issue(isPut && keysPut < used ? keysPut++ : random.nextInt(used), done);
             }
 
             @Override
@@ -103,15 +121,18 @@ final class TurnClient implements Callable<Integer> {
         };
     }
 
-    private Map<String, Target> ofEtcdClient() {
+    private Function<Load, Target> ofEtcdClient() {
         var etcd = new EtcdTarget(endpoints);
         etcd.followLeader();
         if (store == Store.ETCD) beforeReads = etcd::shrinkReadBuffer;
-        return Map.of(
-                "put", etcd.puts(valueBytes),
-                "get", etcd.gets(false),
-                "stale-get", etcd.gets(true),
-                "page", etcd.firstPages());
+        return load ->
+                switch (load.kind()) {
+                    case "get" -> etcd.gets(false);
+                    case "stale-get" -> etcd.gets(true);
+                    case "page" -> etcd.firstPages();
+                    case "list" -> etcd.allPages(load.keys(keys));
+                    default -> etcd.puts(load.valueBytes().orElse(valueBytes));
+                };
     }
 
     private Map<String, Target> ofJavaClient() {

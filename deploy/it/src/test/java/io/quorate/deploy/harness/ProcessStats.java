@@ -67,15 +67,23 @@ public final class ProcessStats {
 
     /** Its resident memory, in bytes. */
     public static long residentBytes(long pid) {
-        var status = Path.of("/proc", Long.toString(pid), "status");
+        return field(pid, "status", "VmRSS:") << 10;
+    }
+
+    /** The bytes that it has sent to the disk so far, or to the page cache on their way there. */
+    public static long writtenBytes(long pid) {
+        return field(pid, "io", "write_bytes:");
+    }
+
+    private static long field(long pid, String file, String name) {
+        var path = Path.of("/proc", Long.toString(pid), file);
         try {
-            for (String line : Files.readAllLines(status)) {
-                if (line.startsWith("VmRSS:"))
-                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+            for (String line : Files.readAllLines(path)) {
+                if (line.startsWith(name)) return Long.parseLong(line.replaceAll("\\D", ""));
             }
         } catch (IOException gone) {
             throw new UncheckedIOException(gone);
         }
-        throw new AssertionError("no VmRSS in " + status);
+        throw new AssertionError("no " + name + " in " + path);
     }
 }
