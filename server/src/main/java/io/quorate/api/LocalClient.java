@@ -61,17 +61,12 @@ public final class LocalClient {
      *
      * @param connection the addresses and the certificate of the client
      */
-    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public <Q, A> LocalCall<Q, A> start(
             Request<Q, A> request, Attributes connection, LocalCall.Caller<A> caller) {
-        String name = request.method().getFullMethodName();
-        var method = (ServerMethodDefinition<Q, A>) methods.get(name);
-        List<ServerStreamTracer> tracers = new ArrayList<>();
+        ServerMethodDefinition<Q, A> method = served(request.method());
+        List<ServerStreamTracer> tracers = newTracers(request.method(), request.headers());
         Context context = Context.ROOT;
-        for (ServerStreamTracer.Factory factory : tracerFactories) {
-            tracers.add(factory.newServerStreamTracer(name, request.headers()));
-            context = tracers.getLast().filterContext(context);
-        }
+        for (ServerStreamTracer tracer : tracers) context = tracer.filterContext(context);
         if (request.timeoutNanos().isPresent()) {
             Context.CancellableContext timed =
                     context.withDeadlineAfter(
@@ -87,6 +82,20 @@ public final class LocalClient {
         else call.start(method.getServerCallHandler(), request.headers(), request.messages());
         call.ready();
         return call;
+    }
+
+    /** The method as the client port serves it. */
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    <Q, A> ServerMethodDefinition<Q, A> served(MethodDescriptor<Q, A> method) {
+        return (ServerMethodDefinition<Q, A>) methods.get(method.getFullMethodName());
+    }
+
+    /** The tracers of a new call, which count it until they are told that it has ended. */
+    List<ServerStreamTracer> newTracers(MethodDescriptor<?, ?> method, Metadata headers) {
+        List<ServerStreamTracer> tracers = new ArrayList<>();
+        for (ServerStreamTracer.Factory factory : tracerFactories)
+            tracers.add(factory.newServerStreamTracer(method.getFullMethodName(), headers));
+        return tracers;
     }
 
     /** Stops the timer of a call's deadline when the call ends. */

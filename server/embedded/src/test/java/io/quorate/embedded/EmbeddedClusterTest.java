@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.KeyspaceLimits;
@@ -16,13 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The clusters of the test kit, in this JVM. TestKitIT has those of processes and containers. */
 @Timeout(120)
 final class EmbeddedClusterTest {
 
     private static final Bytes KEY = Bytes.utf8("greeting");
+    private static final int PUTS = 100;
 
     @Test
     void aWriteOutlivesAStopAndTheKillOfAllMembers() {
@@ -53,6 +57,35 @@ final class EmbeddedClusterTest {
             cluster.resume(1);
             assertEquals(KEY, client.get(KEY).kv().orElseThrow().value());
         }
+    }
+
+    /** The client's batches to these groups share one stream to each member. */
+    @Test
+    void batchesToManyGroupsAreDoneOnceThroughAStopAndAKill() {
+        try (var cluster = QuorateCluster.ofThree();
+                var client = cluster.clientBuilder().batching(Batching.ALWAYS).build()) {
+            var patient = client.with(client.options().withTimeout(Duration.ofMinutes(1)));
+            List<KvClient> keyspaces = new ArrayList<>();
+            for (int i = 0; i < 5; i++) {
+                cluster.client().keyspaces().createInNewGroup("k" + i, KeyspaceLimits.NONE);
+                keyspaces.add(patient.keyspace("k" + i).exactlyOnce());
+            }
+            putDuring(keyspaces, () -> {});
+            putDuring(keyspaces, () -> cluster.stop(1));
+            cluster.restart(1);
+            putDuring(keyspaces, () -> cluster.kill(2));
+            for (KvClient keyspace : keyspaces)
+                assertEquals(3 * PUTS, keyspace.get(KEY).kv().orElseThrow().version());
+        }
+    }
+
+    private static void putDuring(List<KvClient> keyspaces, Runnable fault) {
+        List<CompletableFuture<?>> puts = new ArrayList<>();
+        for (int i = 0; i < PUTS; i++) {
+            if (i == PUTS / 2) fault.run();
+            for (KvClient keyspace : keyspaces) puts.add(keyspace.putAsync(KEY, KEY));
+        }
+        puts.forEach(CompletableFuture::join);
     }
 
     /** It has TLS, users, a second group, forwarded calls, and members in each state. */

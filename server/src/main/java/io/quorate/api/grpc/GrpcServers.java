@@ -22,6 +22,7 @@ import io.quorate.api.Dispatcher;
 import io.quorate.api.HeaderChecks;
 import io.quorate.api.LocalClient;
 import io.quorate.api.MethodSpecs;
+import io.quorate.api.Multiplexer;
 import io.quorate.api.Router;
 import io.quorate.api.etcd.EtcdApi;
 import io.quorate.api.forward.ForwardingChannels;
@@ -119,6 +120,7 @@ public final class GrpcServers {
     private final Router groups;
     private final EtcdApi etcd;
     private final LocalClient localClient;
+    private final Multiplexer multiplexer;
     private final HttpGateway gateway;
     private final Server clients;
     private final Server peers;
@@ -195,10 +197,16 @@ public final class GrpcServers {
             clientServices.add(ServerInterceptors.interceptForward(bound, limiters));
         }
         var etcdMemoryLimiter = new MemoryLimiter(memory, errors, EtcdApi::isReadOnly);
-        clientServices.addAll(etcd.services(List.of(limiterOfEtcdApi(access), etcdMemoryLimiter)));
+        clientServices.addAll(
+                etcd.services(List.of(limiterOfUndispatched(access), etcdMemoryLimiter)));
         clientServices.replaceAll(RequestMarshaller::useIn);
         ServerStreamTracer.Factory metering = CallMeter.factory(memory, loop);
         localClient = new LocalClient(loop, clientServices, List.of(tracing, metering));
+        multiplexer = new Multiplexer(localClient, errors);
+        var multiplexed =
+                ServerInterceptors.interceptForward(
+                        multiplexer.service(), limiterOfUndispatched(access), memoryLimiter);
+        clientServices.add(RequestMarshaller.useIn(multiplexed));
         gateway =
                 new HttpGateway(
                         localClient,
@@ -287,10 +295,10 @@ public final class GrpcServers {
     }
 
     /**
-     * Applies the limits for unauthenticated callers to etcd's API. Every etcd method needs these
-     * limits, because its request is read before the caller is authenticated.
+     * Applies the limits for unauthenticated callers to etcd's API and to the multiplexer. These
+     * read a request before the dispatcher authenticates its caller.
      */
-    private static UnauthenticatedLimiter limiterOfEtcdApi(AccessControl access) {
+    private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {
         return new UnauthenticatedLimiter(
                 (call, headers) ->
                         access.rights().first().isEnabled()
@@ -434,6 +442,7 @@ public final class GrpcServers {
         peers.shutdown();
         gateway.stop();
         loop.execute(groups::stop);
+        loop.execute(multiplexer::stop);
     }
 
     /**

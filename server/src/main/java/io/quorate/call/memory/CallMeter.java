@@ -121,7 +121,8 @@ public final class CallMeter extends ServerStreamTracer {
         return isUnauthenticated;
     }
 
-    private RequestBudget budget() {
+    /** The budget to which this call's requests are charged. */
+    public RequestBudget budget() {
         return isUnauthenticated ? memory.unauthenticatedRequests() : memory.requests();
     }
 

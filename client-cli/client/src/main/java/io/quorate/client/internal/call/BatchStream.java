@@ -1,6 +1,5 @@
 package io.quorate.client.internal.call;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -95,12 +94,13 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
     }
 
     /**
-     * Replaces the stream after the client's credential or the cluster's epoch has changed. A
-     * stream sends these two values only when it opens. The old stream has returned all its
-     * results, and the new one goes to the same member. So no operation is repeated or reordered,
-     * and the pipeline's state machine need not know of the replacement.
+     * Replaces the stream after the client's credential or the cluster's epoch has changed, or to
+     * move it to a shared stream. The old stream has returned all its results, and the new one goes
+     * to the same endpoint. So no operation is repeated or reordered, and the pipeline's state
+     * machine need not know of the replacement.
      */
     private void replace(long nowNanos, Stream old, Authenticator.Bearer bearer) {
+        isElsewhere |= hasWritten && old.link.mayBeBalanced(group.routing);
         old.finish();
         begin(nowNanos, old.link, old.routeHeaders, bearer);
     }
@@ -230,11 +230,10 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
         private boolean isEnding;
 
         Stream(Link link, Metadata routeHeaders, Authenticator.Bearer bearer) {
-            var method = KvGrpc.getPipelineMethod();
             this.link = link;
             this.routeHeaders = routeHeaders;
             this.bearer = bearer;
-            this.call = link.channel().newCall(method, CallOptions.DEFAULT);
+            this.call = link.newPipeline(group.number);
         }
 
         void failed(long nowNanos) {
@@ -252,10 +251,11 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
         }
 
         /**
-         * Returns a credential if this stream must be reopened, and otherwise empty. The stream
-         * must be reopened when the credential changes, or when a restore or failover raises the
-         * cluster's epoch. The result is always empty before the stream's first batch. It is also
-         * empty while the connection is down, since the state machine handles reconnects.
+         * Returns a credential if this stream must be reopened, and otherwise empty. It must be
+         * reopened when the credential changes, when a restore or failover raises the cluster's
+         * epoch, or when it could share a gRPC stream. The result is always empty before the
+         * stream's first batch. It is also empty while the connection is down, since the state
+         * machine handles reconnects.
          *
          * <p>This method also starts renewing a token that is about to expire. In a client that
          * uses only streams, nothing else would start the renewal.
@@ -265,7 +265,9 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
             Optional<Authenticator.Bearer> current = core.authenticator.bearer(nowNanos);
             boolean isNewer =
                     current.isPresent()
-                            && (!current.get().isSameAs(bearer) || core.routing.epoch() > epoch);
+                            && (!current.get().isSameAs(bearer)
+                                    || core.routing.epoch() > epoch
+                                    || link.couldShare(call, nowNanos));
             return isNewer && link.isReady(nowNanos) ? current : Optional.empty();
         }
 

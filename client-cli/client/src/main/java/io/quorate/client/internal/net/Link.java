@@ -16,6 +16,9 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
 import io.quorate.client.core.Sent;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
 import io.quorate.wire.Address;
 import io.quorate.wire.IpLiteral;
 
@@ -69,6 +72,9 @@ public final class Link {
     public static final int WATCHES_MAX = 1_000;
 
     private final ManagedChannel channel;
+    private final Multiplexer multiplexer;
+    private final boolean hasInterceptors;
+    private final Endpoint endpoint;
     private final EndpointName name;
     private final Optional<PlainTextGuard> guard;
     private final boolean hasName;
@@ -82,6 +88,7 @@ public final class Link {
     Link(Links links, Endpoint endpoint, EndpointName name, int windowBytes, long nowNanos) {
         ClientSettings settings = links.settings;
         Address address = EndpointAddress.parse(endpoint.address());
+        this.endpoint = endpoint;
         this.name = name;
         var plainText = new PlainTextGuard(settings.login().isPresent(), links.loop::executeLater);
         this.guard =
@@ -113,6 +120,8 @@ public final class Link {
                         .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();
         this.lastResetNanos = nowNanos - reconnectIntervalNanos;
+        this.multiplexer = new Multiplexer(channel, links.loop);
+        this.hasInterceptors = !links.interceptors.isEmpty();
     }
 
     /** Makes the channel resolve a host name off the event loop. An IP address needs no lookup. */
@@ -129,6 +138,26 @@ public final class Link {
 
     public ManagedChannel channel() {
         return channel;
+    }
+
+    /**
+     * A new call of {@code Kv.Pipeline} to a group, which may share a stream with others. It does
+     * not if the user has interceptors, because they expect to see each pipeline as a call.
+     */
+    public ClientCall<PipelineRequest, PipelineResponse> newPipeline(int group) {
+        return hasInterceptors
+                ? channel.newCall(KvGrpc.getPipelineMethod(), CallOptions.DEFAULT)
+                : multiplexer.newPipeline(group);
+    }
+
+    /** Whether a pipeline has a stream of its own, although a new one would share a stream. */
+    public boolean couldShare(ClientCall<?, ?> pipeline, long nowNanos) {
+        return !(pipeline instanceof MultiplexedPipeline) && multiplexer.shares(nowNanos);
+    }
+
+    /** Whether a new stream on this connection may reach another member than an earlier one. */
+    public boolean mayBeBalanced(Routing group) {
+        return group.mayBeBalanced(endpoint);
     }
 
     /**
@@ -170,7 +199,9 @@ public final class Link {
      * in {@code group} before calling this, because the reconnector reads that routing state.
      */
     public void failed(Routing group, long beganNanos, long nowNanos) {
-        reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
+        boolean hasReconnected =
+                reconnector.isPresent() && reconnector.get().failed(group, beganNanos, nowNanos);
+        if (hasReconnected || group.isSilent(endpoint)) multiplexer.renew();
     }
 
     public boolean hasCapacityForWatch() {

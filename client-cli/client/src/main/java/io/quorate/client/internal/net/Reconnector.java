@@ -55,16 +55,17 @@ final class Reconnector {
     /**
      * Handles a failed attempt of a call. If the endpoint may be a load balancer in front of an
      * unhealthy member, reconnects in order to reach another member. Reconnects are rate-limited.
-     * Ignores attempts that began before the last reconnect.
+     * Ignores attempts that began before the last reconnect. Returns whether it has reconnected.
      */
-    void failed(Routing group, long beganNanos, long nowNanos) {
-        if (!group.isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;
-        if (!is(ConnectivityState.READY) || !links.routing.mayBeBalanced(endpoint)) return;
+    boolean failed(Routing group, long beganNanos, long nowNanos) {
+        if (!group.isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return false;
+        if (!is(ConnectivityState.READY) || !links.routing.mayBeBalanced(endpoint)) return false;
         long debtNanos = Math.max(0, paidUntilNanos - nowNanos);
-        if (debtNanos > (BURST - 1) * PACE_NANOS) return;
+        if (debtNanos > (BURST - 1) * PACE_NANOS) return false;
         paidUntilNanos = nowNanos + debtNanos + PACE_NANOS;
         reconnectedNanos = nowNanos;
         channel.enterIdle();
+        return true;
     }
 
     /** Called when a request has to wait for a connection. Starts the handshake timeout. */

@@ -1,0 +1,309 @@
+package io.quorate.api;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.netty.channel.EventLoop;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.call.memory.MemoryLimiter;
+import io.quorate.call.memory.RequestBudget;
+import io.quorate.transport.Responses;
+import io.quorate.v1.MultiplexRequest;
+import io.quorate.v1.MultiplexResponse;
+import io.quorate.v1.PipelineRequestFrame;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.PipelineResponseFrame;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.RedirectHeader;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One stream that carries a client's {@link MultiplexedPipeline}s. The results that they produce in
+ * one pass of the replicas leave in one response. Runs on the event loop.
+ */
+final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
+
+    private static final int REQUEST_FRAMES_MAX = 4_096;
+
+    /**
+     * How many bytes may wait for their pipelines to take them: four of the largest batches. The
+     * stream cannot stop reading for one pipeline, so it ends a pipeline that lets more wait.
+     */
+    private static final int WAITING_BYTES_MAX = 8 << 20;
+
+    /** The memory and the work of a frame, counted in bytes, in addition to its batch. */
+    private static final int FRAME_BYTES = 128;
+
+    /** How many bytes of frames one task handles. The rest waits until the sockets are served. */
+    private static final int BYTES_PER_TASK = 64 << 10;
+
+    /** A response is sent as soon as it has this many bytes. */
+    private static final int RESPONSE_BYTES = 256 << 10;
+
+    final LocalClient local;
+    final ServerCall<MultiplexRequest, MultiplexResponse> call;
+    final Context context = Context.current();
+    private final Multiplexer multiplexer;
+    private final EventLoop loop;
+    private final Metadata headers;
+    private final CallMeter meter = CallMeter.ofCall();
+    private final Map<Long, MultiplexedPipeline> open = new LinkedHashMap<>();
+    private final Queue<PipelineRequestFrame> unhandled = new ArrayDeque<>();
+    private final MultiplexResponse.Builder response = MultiplexResponse.newBuilder();
+
+    /** What ends the calls of pipelines whose last results the client has not read yet. */
+    private final List<Runnable> afterRead = new ArrayList<>();
+
+    /** The budget that holds {@link #waitingBytes}. The meter's own may change meanwhile. */
+    private RequestBudget budget = meter.budget();
+
+    private long waitingBytes;
+    private long responseBytes;
+    private boolean isHandlingDue;
+    private boolean isRequested;
+    private boolean isFlushDue;
+    private boolean hasClientEnded;
+    private boolean isClosed;
+
+    /** The error with which the stream ends after its last pipeline. */
+    private Optional<StatusRuntimeException> refusal = Optional.empty();
+
+    MultiplexedStream(
+            Multiplexer multiplexer,
+            ServerCall<MultiplexRequest, MultiplexResponse> call,
+            Metadata headers) {
+        this.multiplexer = multiplexer;
+        this.local = multiplexer.local;
+        this.loop = local.loop();
+        this.call = call;
+        this.headers = headers;
+    }
+
+    void start() {
+        meter.onOverload(() -> endWith(overloaded()));
+        call.sendHeaders(new Metadata());
+        call.sendMessage(MultiplexResponse.getDefaultInstance());
+        proceed();
+    }
+
+    private StatusRuntimeException overloaded() {
+        return multiplexer.errors.of(MemoryLimiter.TOO_MANY_REQUESTS);
+    }
+
+    @Override
+    public void onMessage(MultiplexRequest request) {
+        if (request.getFramesCount() > REQUEST_FRAMES_MAX)
+            endWith(GrpcErrors.invalid("a request has at most " + REQUEST_FRAMES_MAX + " frames"));
+        if (isClosed || refusal.isPresent()) return;
+        if (waitingBytes == 0) budget = meter.budget();
+        for (PipelineRequestFrame frame : request.getFramesList()) {
+            addWaiting(bytesOf(frame));
+            unhandled.add(frame);
+        }
+        isRequested = false;
+        proceed();
+    }
+
+    static int bytesOf(PipelineRequestFrame frame) {
+        return FRAME_BYTES + frame.getBatch().size();
+    }
+
+    /** Charges frames that wait to the memory budget, or releases them. */
+    void addWaiting(long change) {
+        waitingBytes += change;
+        var _ = budget.acquire(change);
+    }
+
+    /**
+     * Handles some frames, and after the last one reads the next request. Both pause while the
+     * client reads no responses, because any frame may cause one.
+     */
+    private void proceed() {
+        if (isClosed || isHandlingDue || refusal.isPresent()) return;
+        for (int work = 0; work < BYTES_PER_TASK && !unhandled.isEmpty() && call.isReady(); ) {
+            PipelineRequestFrame frame = unhandled.remove();
+            work += bytesOf(frame);
+            addWaiting(-bytesOf(frame));
+            handle(frame);
+        }
+        if (!unhandled.isEmpty()) {
+            if (call.isReady()) proceedAfterSockets();
+            return;
+        }
+        limitWaiting();
+        if (hasClientEnded) {
+            List.copyOf(open.values()).forEach(MultiplexedPipeline::halfClose);
+            flushLater();
+        } else if (!isRequested && call.isReady()) {
+            isRequested = true;
+            call.request(1);
+        }
+    }
+
+    /** Netty runs a scheduled task only after it has read its sockets. */
+    private void proceedAfterSockets() {
+        isHandlingDue = true;
+        Runnable next =
+                () -> {
+                    isHandlingDue = false;
+                    proceed();
+                };
+        var _ = loop.schedule(next, 1, TimeUnit.MICROSECONDS);
+    }
+
+    /** While too much waits, refuses the pipeline for which most waits. */
+    private void limitWaiting() {
+        while (waitingBytes > WAITING_BYTES_MAX
+                || (waitingBytes > 0 && budget.held() > budget.bytesMax()))
+            Collections.max(
+                            open.values(),
+                            Comparator.comparingLong(MultiplexedPipeline::waitingBytes))
+                    .refuseRest(overloaded());
+    }
+
+    private void handle(PipelineRequestFrame frame) {
+        Optional<MultiplexedPipeline> pipeline = Optional.ofNullable(open.get(frame.getId()));
+        switch (frame.getKindCase()) {
+            case OPEN -> {
+                if (pipeline.isEmpty()) open(frame.getId(), frame.getOpen());
+                else endWith(GrpcErrors.invalid("a pipeline with this id is open already"));
+            }
+            case BATCH -> pipeline.ifPresent(its -> its.receive(frame));
+            case HALF_CLOSE -> pipeline.ifPresent(MultiplexedPipeline::halfClose);
+            case CANCEL -> pipeline.ifPresent(_ -> open.remove(frame.getId()).cancel());
+            case KIND_NOT_SET -> endWith(GrpcErrors.invalid("a frame is empty or unknown"));
+        }
+    }
+
+    private void open(long id, PipelineRequestFrame.Open fields) {
+        var its = new Metadata();
+        its.merge(headers);
+        // If a header is repeated, the last value counts.
+        if (fields.getGroup() != 0)
+            its.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
+        if (fields.getRedirect()) RedirectHeader.addTo(its);
+        var pipeline = new MultiplexedPipeline(this, id, its);
+        open.put(id, pipeline);
+        pipeline.start(its);
+    }
+
+    void send(long id, PipelineResponse results) {
+        // Only a caller whom the dispatcher has accepted gets results.
+        meter.setUnauthenticated(false);
+        send(PipelineResponseFrame.newBuilder().setId(id).setResults(results).build());
+    }
+
+    /**
+     * Sends a pipeline's status. All pipelines share a credential, so a rejected one ends all.
+     *
+     * @param complete runs later, once the client has read the pipeline's results. Until then they
+     *     count toward the user's limits, as in gRPC
+     */
+    void ended(long id, Status status, Metadata trailers, Runnable complete) {
+        open.remove(id);
+        afterRead.add(complete);
+        var rpc = StatusProto.fromStatusAndTrailers(status, trailers);
+        send(PipelineResponseFrame.newBuilder().setId(id).setStatus(rpc.toByteString()).build());
+        if (status.getCode() == Status.Code.UNAUTHENTICATED)
+            loop.execute(() -> endWith(status.asRuntimeException(trailers)));
+    }
+
+    private void send(PipelineResponseFrame frame) {
+        if (isClosed) return;
+        response.addFrames(frame);
+        responseBytes += frame.getSerializedSize();
+        if (responseBytes >= RESPONSE_BYTES) sendResponse();
+        flushLater();
+    }
+
+    /** The task runs after those in which the other pipelines of this pass send their results. */
+    private void flushLater() {
+        if (isFlushDue) return;
+        isFlushDue = true;
+        loop.execute(this::flush);
+    }
+
+    private void flush() {
+        isFlushDue = false;
+        if (isClosed) return;
+        if (response.getFramesCount() > 0 || response.getIsEnding()) sendResponse();
+        if (call.isReady()) runAfterRead();
+        boolean isOver = refusal.isPresent() || (hasClientEnded && unhandled.isEmpty());
+        if (!isOver || !open.isEmpty()) return;
+        isClosed = true;
+        if (refusal.isPresent()) Responses.refuse(call, refusal.get());
+        else call.close(Status.OK, new Metadata());
+    }
+
+    private void runAfterRead() {
+        List<Runnable> due = List.copyOf(afterRead);
+        afterRead.clear();
+        due.forEach(Runnable::run);
+    }
+
+    private void sendResponse() {
+        MultiplexResponse whole = response.build();
+        response.clear();
+        responseBytes = 0;
+        call.sendMessage(whole);
+    }
+
+    /** Drops what has not begun. Each pipeline answers the rest, and then ends with this error. */
+    void endWith(StatusRuntimeException why) {
+        if (isClosed || refusal.isPresent()) return;
+        refusal = Optional.of(why);
+        dropUnhandled();
+        List.copyOf(open.values()).forEach(pipeline -> pipeline.refuseRest(why));
+        response.setIsEnding(true);
+        flushLater();
+    }
+
+    private void dropUnhandled() {
+        while (!unhandled.isEmpty()) addWaiting(-bytesOf(unhandled.remove()));
+    }
+
+    @Override
+    public void onHalfClose() {
+        hasClientEnded = true;
+        proceed();
+    }
+
+    @Override
+    public void onReady() {
+        if (!afterRead.isEmpty()) flushLater();
+        List.copyOf(open.values()).forEach(MultiplexedPipeline::ready);
+        proceed();
+    }
+
+    @Override
+    public void onCancel() {
+        isClosed = true;
+        dropUnhandled();
+        response.clear();
+        List<MultiplexedPipeline> all = List.copyOf(open.values());
+        open.clear();
+        all.forEach(MultiplexedPipeline::cancel);
+        runAfterRead();
+        multiplexer.streams.remove(this);
+    }
+
+    /** Pipelines are still open if gRPC itself has ended the call, as for an oversized request. */
+    @Override
+    public void onComplete() {
+        onCancel();
+    }
+}
