@@ -348,7 +348,6 @@ public final class Replica implements GroupReplica {
             return !engineView.awaitsReadRound(late.round());
         if (!(message instanceof LeadershipCheck.Request check)) return false;
         confirm(from, check);
-        ports.outbox().flush();
         return true;
     }
 

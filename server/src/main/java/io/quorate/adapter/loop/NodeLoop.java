@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
 
 /**
  * The event loop that drives all replicas of a node. Each pass of the loop runs the replicas that
- * have work. Any thread may post an input to a replica. Posting only queues the input, even on the
- * loop's own thread. The queues are bounded: client requests by a limit, and internal messages by
- * the consensus engines' flow control.
+ * have work. Any thread may post an input to a replica. Posting changes no replica, even on the
+ * loop's own thread: it queues the input, or answers a leadership check. The queues are bounded:
+ * client requests by a limit, and internal messages by the consensus engines' flow control.
  */
 public final class NodeLoop implements Mailboxes {
 

@@ -32,10 +32,6 @@ public interface EngineView {
         return true;
     }
 
-    default boolean isMending() {
-        return role() == EngineStatus.Role.MENDING;
-    }
-
     default boolean leads() {
         return role() == EngineStatus.Role.LEADER;
     }

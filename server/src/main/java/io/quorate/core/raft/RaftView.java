@@ -47,11 +47,6 @@ record RaftView(RaftState state, Reads reads) implements EngineView {
         return reads.awaits(round);
     }
 
-    @Override
-    public boolean isMending() {
-        return state.repair.isUnderWay();
-    }
-
     /** A copy of the engine's status, which on a leader includes the followers' progress. */
     EngineStatus copy(Replication replication) {
         return new EngineStatus(

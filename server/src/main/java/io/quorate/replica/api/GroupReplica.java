@@ -19,7 +19,8 @@ public interface GroupReplica {
 
     /**
      * Handles a peer's message without a turn, if it changes nothing in the replica. Returns false
-     * if the message needs a turn. Called only while no other input waits.
+     * if the message needs a turn. Called only while no other input waits. What it sends leaves
+     * when the node next runs its replicas, which it does after each message.
      */
     default boolean handleAtOnce(NodeId from, PeerMessage message) {
         return false;

@@ -193,6 +193,10 @@ final class RaftFixture {
         return this;
     }
 
+    boolean awaitsReadRound(long round) {
+        return engine.view().awaitsReadRound(round);
+    }
+
     EngineStatus status() {
         return engine.status();
     }

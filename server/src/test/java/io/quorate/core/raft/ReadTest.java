@@ -4,6 +4,7 @@ import static io.quorate.core.raft.RaftFixture.append;
 import static io.quorate.core.raft.RaftFixture.matched;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.Input;
@@ -107,6 +108,15 @@ class ReadTest {
         assertEquals(List.of(), checked(n1, 2, 1, 2));
         assertEquals(List.of(), checked(n1, 2, 2, 3));
         assertEquals(List.of("serve read 2 at 1"), checked(n1, 3, 2, 2));
+    }
+
+    @Test
+    void aLeaderAwaitsAResponseOnlyUntilAQuorumHasConfirmedItsRound() {
+        var n1 = checkingLeader();
+        n1.reads(2);
+        assertEquals(List.of(false, true), List.of(n1.awaitsReadRound(1), n1.awaitsReadRound(2)));
+        checked(n1, 2, 2, 2);
+        assertFalse(n1.awaitsReadRound(2));
     }
 
     /** A check resets no election timer, so reads must not take the place of heartbeats. */

@@ -7,6 +7,8 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LeadershipCheck;
+import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.ReplicaInput;
@@ -61,6 +63,11 @@ final class GroupSchedulerTest {
         }
 
         @Override
+        public boolean handleAtOnce(NodeId from, PeerMessage message) {
+            return message instanceof LeadershipCheck;
+        }
+
+        @Override
         public long wakeNanos() {
             return now + sleepNanos;
         }
@@ -92,6 +99,15 @@ final class GroupSchedulerTest {
         turns.clear();
         scheduler.pass();
         return turns;
+    }
+
+    @Test
+    void aMessageThatNeedsNoTurnGetsNoneButOvertakesNoOtherInput() {
+        var check = new ReplicaInput.FromPeer(new NodeId("n2"), new LeadershipCheck.Request(1, 1));
+        scheduler.post(GroupId.FIRST, check);
+        scheduler.post(SECOND, MAIL);
+        scheduler.post(SECOND, check);
+        assertEquals(List.of("2 [Persisted, FromPeer]"), pass());
     }
 
     private void ask(GroupId group, int times) {

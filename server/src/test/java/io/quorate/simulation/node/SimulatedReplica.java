@@ -1,9 +1,12 @@
 package io.quorate.simulation.node;
 
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
@@ -182,6 +185,14 @@ public final class SimulatedReplica
     }
 
     @Override
+    public boolean handleAtOnce(NodeId from, PeerMessage message) {
+        boolean isHandled = replica.handleAtOnce(from, message);
+        if (isHandled && message instanceof LeadershipCheck.Request)
+            world.hit(Situation.LEADERSHIP_CHECK_NEEDED_NO_TURN);
+        return isHandled;
+    }
+
+    @Override
     public long wakeNanos() {
         return replica.wakeNanos();
     }
@@ -241,6 +252,10 @@ public final class SimulatedReplica
     public void send(GroupId group, NodeId to, PeerMessage message) {
         if (!process.entrance().takesPart() || host.survival().isPresent()) return;
         host.crashPoint();
+        InvariantViolation.require(
+                !(message instanceof LeadershipCheck.Request)
+                        || state.clusterVersion() >= ClusterVersion.WITH_LEADERSHIP_CHECKS,
+                "a leader sends a leadership check, which a member may not understand");
         if (isWitness) world.invariants().onSend(host.index(), to, message);
         process.hosting().standby().send(group, to, message);
     }

@@ -1,8 +1,5 @@
 package io.quorate.core.engine;
 
-import static io.quorate.core.engine.EngineStatus.Role.FOLLOWER;
-import static io.quorate.core.engine.EngineStatus.Role.MENDING;
-
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,14 +10,14 @@ import org.junit.jupiter.api.Test;
 import java.util.Collections;
 import java.util.Optional;
 
-class LeadershipCheckRequestTest {
+class LeadershipCheckMessageTest {
 
     private static final NodeId LEADER = new NodeId("n1");
 
-    private static boolean confirms(EngineStatus.Role role, long term, Optional<NodeId> leader) {
+    private static boolean confirms(long term, Optional<NodeId> leader) {
         var view =
                 new EngineStatus(
-                        role,
+                        EngineStatus.Role.FOLLOWER,
                         term,
                         leader,
                         0,
@@ -35,14 +32,17 @@ class LeadershipCheckRequestTest {
 
     @Test
     void onlyAFollowerOfThatLeaderInThatTermConfirms() {
-        assertTrue(confirms(FOLLOWER, 5, Optional.of(LEADER)));
-        assertFalse(confirms(FOLLOWER, 6, Optional.of(LEADER)));
-        assertFalse(confirms(FOLLOWER, 5, Optional.of(new NodeId("n2"))));
-        assertFalse(confirms(FOLLOWER, 5, Optional.empty()));
+        assertTrue(confirms(5, Optional.of(LEADER)));
+        assertFalse(confirms(6, Optional.of(LEADER)));
+        assertFalse(confirms(5, Optional.of(new NodeId("n2"))));
+        assertFalse(confirms(5, Optional.empty()));
     }
 
     @Test
-    void aMemberThatHasLostPromisesConfirmsNothing() {
-        assertFalse(confirms(MENDING, 5, Optional.of(LEADER)));
+    void aResponseReplacesOnlyEarlierOnesOfItsTerm() {
+        var response = new LeadershipCheck.Response(5, 2);
+        assertTrue(response.replaces(new LeadershipCheck.Response(5, 1)));
+        assertFalse(response.replaces(new LeadershipCheck.Response(5, 3)));
+        assertFalse(response.replaces(new LeadershipCheck.Response(4, 1)));
     }
 }
