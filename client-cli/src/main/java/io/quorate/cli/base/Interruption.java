@@ -26,8 +26,8 @@ public final class Interruption {
 
     private final CountDownLatch requested = new CountDownLatch(1);
     private Runnable canceller = () -> {};
-    private Duration grace = GRACE_DEFAULT;
-    private boolean isUnread;
+    private volatile Duration grace = GRACE_DEFAULT;
+    private volatile boolean isUnread;
 
     /**
      * Creates a handler that does not watch for a closed output pipe. Use it when this same process
@@ -52,9 +52,7 @@ public final class Interruption {
 
     private void awaitReaderGone() {
         if (!readerGone.getAsBoolean()) return;
-        synchronized (this) {
-            isUnread = true;
-        }
+        isUnread = true;
         interrupt();
     }
 
@@ -62,7 +60,7 @@ public final class Interruption {
      * The exit code of a cancelled command that only prints, such as {@code kvctl watch}: success
      * after Ctrl-C, and a stream error if the reader of its output has exited.
      */
-    public synchronized int exitCodeOfPrinting() {
+    public int exitCodeOfPrinting() {
         return isUnread ? ExitCode.BROKEN_STREAM : ExitCode.DONE;
     }
 
@@ -97,10 +95,6 @@ public final class Interruption {
         return canceller;
     }
 
-    private synchronized long graceMillis() {
-        return grace.toMillis();
-    }
-
     /** Ends the running command. */
     public void interrupt() {
         begin().run();
@@ -113,7 +107,7 @@ public final class Interruption {
     public void onShutdown() {
         interrupt();
         try {
-            var _ = processEnds.await(graceMillis(), TimeUnit.MILLISECONDS);
+            var _ = processEnds.await(grace.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
