@@ -47,7 +47,11 @@ public final class SecretFiles {
                     Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
             if (!isPublic || isMounted(file)) return;
         } catch (IOException failed) {
-            throw unreadable(file, failed);
+            String why =
+                    failed instanceof NoSuchFileException
+                            ? "there is no such file"
+                            : FileErrors.reason(failed);
+            throw new IllegalArgumentException(file + ": " + why, failed);
         }
         throw new IllegalArgumentException(
                 file + ": every user of this machine can read it; run 'chmod 600' on it");
@@ -56,13 +60,5 @@ public final class SecretFiles {
     private static boolean isMounted(Path file) throws IOException {
         return Files.isSymbolicLink(file.resolveSibling(KUBERNETES_LINK))
                 || Files.getFileStore(file).isReadOnly();
-    }
-
-    private static IllegalArgumentException unreadable(Path file, IOException failed) {
-        String why =
-                failed instanceof NoSuchFileException
-                        ? "there is no such file"
-                        : FileErrors.reason(failed);
-        return new IllegalArgumentException(file + ": " + why, failed);
     }
 }

@@ -58,7 +58,6 @@ public final class WriteBatcher {
 
     /** Adds a write of one key. {@code onResult} gets its result once its batch is done. */
     public void add(Bytes key, int bytes, Txn.Operation write, Consumer<TxnResult.Each> onResult) {
-
         boolean isFull =
                 batch.size() == Limits.TXN_LIST_MAX || batchBytes + bytes > BATCH_BYTES_MAX;
         // A transaction cannot change a key twice, so a repeated key starts a new batch.

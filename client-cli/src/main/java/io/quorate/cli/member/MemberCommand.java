@@ -169,13 +169,11 @@ public final class MemberCommand extends CommandGroup {
 
         @Override
         CompletableFuture<ChangeResult> change(ClusterChanges changes) {
-
             return changes.replace(name, newMember().getKey(), newMember().getValue());
         }
 
         @Override
         CompletableFuture<CheckResult> check(ClusterChecks checks) {
-
             return checks.replace(name, newMember().getKey(), newMember().getValue());
         }
 

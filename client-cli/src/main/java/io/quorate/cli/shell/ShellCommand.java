@@ -80,7 +80,6 @@ public final class ShellCommand extends KvctlCommand {
 
     @Override
     public Integer call() throws IOException {
-
         var onFailure = exitOnFailure ? Shell.OnFailure.ENDS : Shell.OnFailure.GOES_ON;
         Map<String, String> defaults = globals().environment();
         try (var clients = new Clients.Pooled()) {

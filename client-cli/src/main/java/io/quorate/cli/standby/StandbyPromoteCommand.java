@@ -143,8 +143,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         for (Standby.Lag lag : plan.lags()) {
             String time =
                     lag.behind()
-                            .map(LagFormatter::seconds)
-                            .map(text -> "the last " + text)
+                            .map(behind -> "the last " + LagFormatter.seconds(behind))
                             .orElse("an unknown time");
             table.row(Integer.toString(lag.group()), lag.keyspace(), "the writes of " + time);
         }

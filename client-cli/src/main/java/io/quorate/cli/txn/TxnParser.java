@@ -58,10 +58,9 @@ final class TxnParser {
     static Optional<MultiTxn> readParts(String text) throws SyntaxException {
         List<Statement> statements = TxnTokenizer.statements(text);
         if (statements.stream().noneMatch(Statement::beginsPart)) return Optional.empty();
-        if (!statements.getFirst().beginsPart())
-            throw statements
-                    .getFirst()
-                    .error("begin every part with 'in KEYSPACE:', also the first");
+        Statement first = statements.getFirst();
+        if (!first.beginsPart())
+            throw first.error("begin every part with 'in KEYSPACE:', also the first");
         List<MultiTxn.Part> parts = new ArrayList<>();
         int from = 0;
         while (from < statements.size()) {

@@ -64,15 +64,12 @@ public final class DataTypeWorkload {
             return write(Kind.PUT, name, Long.toString(amount), replicas, call);
         }
         Bytes bytes = Bytes.utf8(element);
-        if (draw < 31)
-            return write(
-                    Kind.PUT, name, element, replicas, () -> store.addElement(key, bytes).header());
-        return write(
-                Kind.DELETE,
-                name,
-                element,
-                replicas,
-                () -> store.removeElement(key, bytes).header());
+        if (draw < 31) {
+            Supplier<Header> add = () -> store.addElement(key, bytes).header();
+            return write(Kind.PUT, name, element, replicas, add);
+        }
+        Supplier<Header> remove = () -> store.removeElement(key, bytes).header();
+        return write(Kind.DELETE, name, element, replicas, remove);
     }
 
     private Header read(Kv store, String key, int replicas) {

@@ -62,7 +62,6 @@ record VerifyReport(
         var table = new Table("OPERATION", "OK", "FAILED", "UNKNOWN", "P50 MS", "P99 MS", "MAX MS");
         for (OperationStats stats : OperationStats.of(history)) {
             table.row(
-                    Table.Tone.PLAIN,
                     stats.kind(),
                     Long.toString(stats.ok()),
                     Long.toString(stats.fail()),
