@@ -64,12 +64,9 @@ final class GroupHost {
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
-    private RosterFile stored;
-
-    GroupHost(NodeContext node, RosterFile stored) {
+    GroupHost(NodeContext node) {
         this.node = node;
         this.replicas = node.threads().replicas();
-        this.stored = stored;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -81,7 +78,7 @@ final class GroupHost {
         replicas.onRosterChange(() -> thread.execute(this::reconcile));
         node.loop().run(replicas.first()::register);
         boolean areDeleted = deleteEnded();
-        for (KeyspaceLocation location : stored.directory().locations()) {
+        for (KeyspaceLocation location : replicas.stored().directory().locations()) {
             if (reserveDescriptors(location)) host(location, log);
             else unopened.add(location.group());
         }
@@ -105,8 +102,7 @@ final class GroupHost {
     private void reconcile() {
         try {
             RosterFile next = replicas.roster();
-            if (!next.equals(stored)) next.write(dataDir());
-            stored = next;
+            if (!next.equals(replicas.stored())) next.write(dataDir());
             replicas.setStored(next);
             unregisterEnded();
             if (!closeUnregistered(RETRY_DELAY, Flush.FIRST) || !deleteEnded()) scheduleRetry();
@@ -133,7 +129,7 @@ final class GroupHost {
     private void unregisterEnded() {
         for (HostedReplica ended : replicas.all()) {
             GroupId group = ended.id;
-            if (!stored.directory().hasEnded(group)) continue;
+            if (!replicas.stored().directory().hasEnded(group)) continue;
             replicas.remove(group);
             closing.add(ended);
             node.loop().run(ended::unregister);
@@ -155,7 +151,7 @@ final class GroupHost {
      */
     private boolean deleteEnded() throws IOException {
         boolean areAllGone = true;
-        for (GroupId ended : stored.endedOnDisk(dataDir())) {
+        for (GroupId ended : replicas.stored().endedOnDisk(dataDir())) {
             try {
                 RosterFile.delete(dataDir(), ended);
             } catch (IOException refused) {
@@ -167,7 +163,7 @@ final class GroupHost {
     }
 
     private void openNew() throws JournalCorruptException {
-        for (KeyspaceLocation location : stored.directory().locations()) {
+        for (KeyspaceLocation location : replicas.stored().directory().locations()) {
             GroupId id = location.group();
             if (replicas.find(id).isPresent() || unopened.contains(id)) continue;
             if (thread.isShutdown()) return;
@@ -221,11 +217,11 @@ final class GroupHost {
      */
     private void purgeEnded() {
         for (GroupId group : List.copyOf(unopened)) {
-            if (!stored.directory().hasEnded(group)) continue;
+            if (!replicas.stored().directory().hasEnded(group)) continue;
             unopened.remove(group);
             node.threads().journal().removeGroup(group);
         }
-        replicas.unmarkEnded(stored.directory());
+        replicas.unmarkEnded(replicas.stored().directory());
         divideDescriptors(replicas.size() + closing.size());
     }
 
@@ -238,7 +234,8 @@ final class GroupHost {
                 switch (location.route()) {
                     case Route.OnRing _ -> new HostedRing(node, location, opener.ring(location));
                     case Route.InGroup route -> {
-                        var storage = opener.group(location, route, stored.firstEpoch(route));
+                        var storage =
+                                opener.group(location, route, replicas.stored().firstEpoch(route));
                         yield new HostedGroup(node, id, route.engine(), storage);
                     }
                 };

@@ -203,7 +203,7 @@ public final class Node implements AutoCloseable {
                 new HostedGroup(
                         context, GroupId.FIRST, config.consensus().engine(), storage.first());
         threads.replicas().add(GroupId.FIRST, first);
-        this.groups = new GroupHost(context, storage.roster());
+        this.groups = new GroupHost(context);
         this.swim = new SwimWiring(context);
         this.console = NodeConsole.create(context, swim);
         metrics.watchFaults(network.health()::isDiskStalled, network.gate()::isRefused);
