@@ -1,5 +1,7 @@
 package io.quorate.adapter.metrics;
 
+import java.util.Arrays;
+
 /**
  * Samples the log's length over time, so that a replica's lag in entries can also be shown in
  * seconds and in bytes. It keeps a bounded number of samples: many recent ones, and fewer older
@@ -68,13 +70,7 @@ final class LogGrowthTracker {
     }
 
     private int firstAfter(long index) {
-        int low = 0;
-        int high = count;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (indexes[middle] > index) high = middle;
-            else low = middle + 1;
-        }
-        return low;
+        int found = Arrays.binarySearch(indexes, 0, count, index);
+        return found >= 0 ? found + 1 : -found - 1;
     }
 }

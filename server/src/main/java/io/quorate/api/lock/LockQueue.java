@@ -112,10 +112,8 @@ record LockQueue(int keyspace, Bytes name) {
     }
 
     private boolean isEntry(KeyVersion live) {
-        OptionalLong lease = lease(live.key());
-        return lease.isPresent()
-                && live.version().lease() == lease.getAsLong()
-                && live.key().equals(key(lease.getAsLong()));
+        long lease = live.version().lease();
+        return lease != 0 && live.key().equals(key(lease));
     }
 
     /** Whether a lock waiter's key is still attached to the lease whose id ends the key's name. */
