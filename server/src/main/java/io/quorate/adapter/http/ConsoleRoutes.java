@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Serves the console's page, its files and its data. */
-final class ConsoleRoutes {
+record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
 
     static final String STREAM = "/console/events";
 
@@ -51,18 +51,6 @@ final class ConsoleRoutes {
                     script("session.js"),
                     script("text.js"));
 
-    private final Console console;
-    private final OriginPolicy hosts;
-    private final ConsoleChanges changes;
-    private final AccessCheck access;
-
-    ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
-        this.access = access;
-        this.console = console;
-        this.hosts = hosts;
-        this.changes = new ConsoleChanges(console, hosts, access);
-    }
-
     private static Map.Entry<String, HttpReply> script(String name) {
         return Map.entry("/console/" + name, file(name, SCRIPT));
     }
@@ -80,7 +68,8 @@ final class ConsoleRoutes {
     CompletionStage<HttpReply> route(Request request) {
         String path = request.path();
         if (path.equals(SIGN_IN)) return signIn(request);
-        if (ConsoleChanges.isChange(request)) return changes.route(request);
+        if (ConsoleChanges.isChange(request))
+            return new ConsoleChanges(console, hosts, access).route(request);
         if (!request.isRead()) return HttpReply.ONLY_READS.now();
         boolean isFile = FILES.containsKey(path);
         if (isFile ? !hosts.mayOpen(request.caller()) : !hosts.mayRead(request.caller())) {

@@ -64,12 +64,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A snapshot and how many clients hold it. New clients share it until the state changes. */
-    private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {
-
-        HeldSnapshot usedAt(long nowNanos) {
-            return new HeldSnapshot(manifest, holders, nowNanos);
-        }
-    }
+    private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {}
 
     /** Supplies the header for a response, or fails the call. */
     interface HeaderSource {
@@ -249,7 +244,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         if (of == null)
             throw GrpcErrors.invalid("this member does not have that snapshot, or has released it");
         check(request, of.manifest());
-        held.put(snapshot, of.usedAt(clock.getAsLong()));
+        held.put(snapshot, new HeldSnapshot(of.manifest(), of.holders(), clock.getAsLong()));
         if (waiting.size() >= WAITING_MAX)
             throw failures.of(new Failure.Overloaded("snapshot reads"));
         waiting.add(new PendingRead(request, responses));

@@ -118,7 +118,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
 
         Call<?, ?> get(ByteString key) {
             var get = GetRequest.newBuilder().setContext(ofRead()).setKey(key);
-            return call(KvGrpc.getGetMethod(), get.build(), new KeyResponses.Value());
+            return call(KvGrpc.getGetMethod(), get.build(), KeyResponses.GET);
         }
 
         Call<?, ?> put(ByteString key, ByteString value) {

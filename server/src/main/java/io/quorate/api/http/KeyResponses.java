@@ -32,6 +32,7 @@ final class KeyResponses {
     private static final ErrorDetail NOT_DONE =
             ErrorDetail.newBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
 
+    static final Read<GetResponse> GET = KeyResponses::get;
     static final Write<PutResponse> PUT = KeyResponses::put;
     static final Write<DeleteResponse> DELETE = KeyResponses::delete;
     static final Write<TxnResponse> CONDITIONAL = KeyResponses::conditional;
@@ -128,24 +129,20 @@ final class KeyResponses {
     }
 
     /** Writes a key's value as raw bytes, or its siblings as JSON. */
-    static final class Value implements Read<GetResponse> {
-
-        @Override
-        public void respond(GetResponse found, ResponseWriter out) throws IOException {
-            HttpHeaders headers;
-            if (found.hasKv()) {
-                headers = out.begin(HttpResponseStatus.OK, "application/octet-stream");
-                tag(headers, found.getKv().getModRevision());
-                out.bytes(found.getKv().getValue());
-            } else if (found.getSiblingsCount() > 0) {
-                headers = out.begin(HttpResponseStatus.MULTIPLE_CHOICES, ResponseWriter.JSON);
-                out.json(found).text("\n");
-            } else {
-                String why = "the key does not exist";
-                headers = error(HttpResponseStatus.NOT_FOUND, why, NOT_DONE, out);
-            }
-            describe(headers, found.getHeader());
+    private static void get(GetResponse found, ResponseWriter out) throws IOException {
+        HttpHeaders headers;
+        if (found.hasKv()) {
+            headers = out.begin(HttpResponseStatus.OK, "application/octet-stream");
+            tag(headers, found.getKv().getModRevision());
+            out.bytes(found.getKv().getValue());
+        } else if (found.getSiblingsCount() > 0) {
+            headers = out.begin(HttpResponseStatus.MULTIPLE_CHOICES, ResponseWriter.JSON);
+            out.json(found).text("\n");
+        } else {
+            String why = "the key does not exist";
+            headers = error(HttpResponseStatus.NOT_FOUND, why, NOT_DONE, out);
         }
+        describe(headers, found.getHeader());
     }
 
     /** Writes the pages of a range as one JSON object. */
