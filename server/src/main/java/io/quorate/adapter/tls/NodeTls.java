@@ -68,11 +68,9 @@ public final class NodeTls implements AutoCloseable {
         Optional<String> host =
                 Optional.of(owner.clientHost()).filter(_ -> settings.client() != TlsMode.OFF);
         verified = new VerifiedConnections(names);
-        own =
-                store(
-                        settings.directory()
-                                .map(dir -> CertificateFiles.ofNode(dir, settings.clientCa())),
-                        new OwnCertificateCheck(names, owner.node(), host));
+        var files =
+                settings.directory().map(dir -> CertificateFiles.ofNode(dir, settings.clientCa()));
+        own = store(files, new OwnCertificateCheck(names, owner.node(), host));
         ofHttp = store(settings.httpDirectory().map(CertificateFiles::ofServer), (_, _) -> {});
         Optional<CertificateStore> forHttp = ofHttp.or(() -> own);
         for (Port port : Port.values()) {

@@ -155,10 +155,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             StreamObserver<TransferLeadershipResponse> responses) {
         Optional<NodeId> to =
                 request.getTo().isEmpty() ? Optional.empty() : Optional.of(id(request.getTo()));
-        group.mailbox()
-                .post(
-                        new ReplicaInput.Transfer(
-                                to, group.responding(responses, ClusterService::transferred)));
+        ChangeCallback callback = group.responding(responses, ClusterService::transferred);
+        group.mailbox().post(new ReplicaInput.Transfer(to, callback));
     }
 
     private static TransferLeadershipResponse transferred(

@@ -95,11 +95,9 @@ final class ClusterSurveyor {
     }
 
     private Set<NodeId> older() {
+        var peers = node.links().directory();
         var older = new TreeSet<>(node.links().reachable().keySet());
-        older.removeIf(
-                peer ->
-                        node.links().directory().clusterVersion(peer)
-                                >= ClusterVersion.WITH_REPAIRS);
+        older.removeIf(peer -> peers.clusterVersion(peer) >= ClusterVersion.WITH_REPAIRS);
         return older;
     }
 

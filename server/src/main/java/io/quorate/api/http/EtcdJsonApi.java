@@ -277,21 +277,19 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
 
         @Override
         public void respond(HealthCheckResponse health, ResponseWriter out) {
-            boolean isServing =
-                    isSerializable
-                            || (!isCatchingUp
-                                    && health.getStatus()
-                                            == HealthCheckResponse.ServingStatus.SERVING);
-            out.begin(
-                    isVersion || isServing
-                            ? HttpResponseStatus.OK
-                            : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    ResponseWriter.JSON);
-            out.text(
-                    isVersion
-                            ? "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
-                                    .formatted(version, version.replaceFirst("[0-9]+$", "0"))
-                            : "{\"health\":\"" + isServing + "\"}");
+            if (isVersion) {
+                String cluster = version.replaceFirst("[0-9]+$", "0");
+                out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
+                out.text(
+                        "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+                                .formatted(version, cluster));
+                return;
+            }
+            boolean isHealthy = health.getStatus() == HealthCheckResponse.ServingStatus.SERVING;
+            boolean isServing = isSerializable || (isHealthy && !isCatchingUp);
+            var status = isServing ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+            out.begin(status, ResponseWriter.JSON);
+            out.text("{\"health\":\"" + isServing + "\"}");
         }
 
         @Override

@@ -82,7 +82,6 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-
         var _ = context.writeAndFlush(new DefaultHttp2WindowUpdateFrame(EXTRA_WINDOW_BYTES));
         tunnel.onGoAway(
                 () -> {

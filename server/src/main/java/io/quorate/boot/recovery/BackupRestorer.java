@@ -101,7 +101,6 @@ final class BackupRestorer {
      *     then changed
      */
     static void run(KvdConfig config, Path file) throws StartupException {
-
         try (BackupReader backup = BackupReader.open(file)) {
             Bytes restoreId = restoreId(backup.name());
             long clusterId = clusterId(config.cluster().id(), restoreId);
