@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Timeout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A cluster of the first release is upgraded node by node, and one of them goes back on the way,
@@ -44,6 +46,10 @@ class UpgradeIT {
     private static final int FIRST_VERSION = 1;
     private static final int NEXT_VERSION = LocalCluster.NEWEST_VERSION;
     private static final Duration RAISED_DEADLINE = Duration.ofSeconds(60);
+    private static final Bytes LARGE_KEY = Bytes.utf8("large");
+
+    /** The values of {@link #LARGE_KEY} by revision. They span both layouts of the store. */
+    private final Map<Long, Bytes> largeValues = new TreeMap<>();
 
     @Test
     @Timeout(900)
@@ -58,6 +64,7 @@ class UpgradeIT {
             try (var clients = new SteadyClients(endpoints, LongTimeoutClient::of, Pace.SLOW);
                     var client = LongTimeoutClient.of(cluster.endpoints())) {
                 clients.awaitWarmUp();
+                putLargeValues(client);
                 KvdNode n1 = cluster.node("n1");
                 KvdNode n2 = cluster.node("n2");
                 KvdNode n3 = cluster.node("n3");
@@ -65,6 +72,7 @@ class UpgradeIT {
                 restart(cluster, n2, Distribution.home());
                 cluster.makeLeader(n1);
                 doWhatLaterVersionsDoAnotherWay(cluster, client, n1);
+                putLargeValues(client);
                 assertAlike(cluster);
                 restart(cluster, n2, first);
                 restart(cluster, n2, Distribution.home());
@@ -84,8 +92,12 @@ class UpgradeIT {
                             "has come to version " + NEXT_VERSION,
                             () -> version(client, node) == NEXT_VERSION);
                 }
+                putLargeValues(client);
                 assertAlike(cluster);
                 assertCannotDowngrade(cluster, n3, first);
+                putLargeValues(client);
+                assertAlike(cluster);
+                for (KvdNode node : cluster.nodes()) assertHasLargeValues(node);
                 GroupKeyspaces.create(client, "apart").put(Bytes.utf8("k"), Bytes.utf8("v"));
                 clients.stop();
                 assertEquals(List.of(), clients.failures(), clients.failed() + " calls failed");
@@ -101,6 +113,25 @@ class UpgradeIT {
                             node,
                             Consistency.EVENTUAL);
                 }
+            }
+        }
+    }
+
+    private void putLargeValues(KvClient client) {
+        for (int i = 0; i < 5; i++) {
+            Bytes value = Bytes.utf8("%04d".formatted(largeValues.size()).repeat(5 << 10));
+            largeValues.put(client.put(LARGE_KEY, value).header().revision(), value);
+        }
+    }
+
+    private void assertHasLargeValues(KvdNode node) {
+        try (var client = LongTimeoutClient.of(node.clientAddress())) {
+            for (var put : largeValues.entrySet()) {
+                var then =
+                        client.options().withConsistency(new Consistency.AtRevision(put.getKey()));
+                assertEquals(
+                        put.getValue(),
+                        client.with(then).get(LARGE_KEY).kv().orElseThrow().value());
             }
         }
     }
