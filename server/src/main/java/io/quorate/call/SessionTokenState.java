@@ -186,7 +186,6 @@ public final class SessionTokenState {
 
     /** The minimum epoch and revision for a read with these guarantees; an empty list means all. */
     public Floor requiredFloor(Collection<SessionGuarantee> guarantees) {
-
         long revision = 0;
         if (includes(guarantees, SessionGuarantee.READ_YOUR_WRITES)) {
             revision = Math.max(revision, writeFloor);

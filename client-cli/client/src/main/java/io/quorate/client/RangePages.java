@@ -41,7 +41,6 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
 
     private RangeCall.Sink sink(Consumer<RangePage> seen) {
         return new RangeCall.Sink() {
-
             @Override
             public boolean page(RangePage page) {
                 seen.accept(page);

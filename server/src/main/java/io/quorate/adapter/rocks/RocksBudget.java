@@ -98,7 +98,6 @@ public final class RocksBudget {
      *     drop a check if another is already queued
      */
     RocksBudget(RocksLimits limits, Executor thread) {
-
         this.limits = limits;
         this.files = new OpenFileLimits(limits.openFilesMax());
         this.thread = thread;

@@ -116,7 +116,6 @@ public final class EtcdApi {
             Supplier<List<Member>> members,
             BooleanSupplier isFenced,
             BooleanSupplier isExcluded) {
-
         boolean mayGetLeader() {
             return !isFenced.getAsBoolean() && !isExcluded.getAsBoolean();
         }
@@ -138,7 +137,6 @@ public final class EtcdApi {
             RightsSync sync,
             ResponseBudget responses,
             String version) {
-
         newNode =
                 first ->
                         new EtcdNode(

@@ -365,7 +365,9 @@ final class EtcdCall {
                 return;
             }
             meter.holdAtLeast(request.getSerializedSize());
-            var _ = pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs())).thenRun(this::next);
+            var _ =
+                    pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs()))
+                            .thenCompose(_ -> next());
         }
 
         /**

@@ -35,7 +35,6 @@ public enum Promise {
      *     the session of {@code other}
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
-
         boolean isOwn = read.session() != 0 && other.session() == read.session();
         return switch (this) {
             case EXACT_SIBLINGS -> false;

@@ -95,8 +95,8 @@ final class MultiplexerTest {
 
     /** Runs a task on the loop, and then the tasks that it has queued. */
     private void onLoop(Runnable task) {
-        loop.eventLoop.submit(task).syncUninterruptibly();
-        loop.eventLoop.submit(() -> {}).syncUninterruptibly();
+        var unused = loop.eventLoop.submit(task).syncUninterruptibly();
+        unused = loop.eventLoop.submit(() -> {}).syncUninterruptibly();
     }
 
     private void sendBatch(int group, String credential) {
