@@ -20,7 +20,7 @@ final class EtcdUnaryCall<Q, A extends Message> extends ServerCall.Listener<Q> {
     private final BiConsumer<EtcdUnaryCall<Q, A>, Q> serve;
     private Optional<Q> request = Optional.empty();
 
-    /** {@code serve} gets the request. If it throws, the call fails. */
+    /** {@code serve} gets the request. If it throws a gRPC error, the call fails. */
     EtcdUnaryCall(
             EtcdCall call, ServerCall<Q, A> client, BiConsumer<EtcdUnaryCall<Q, A>, Q> serve) {
         this.call = call;
@@ -47,30 +47,27 @@ final class EtcdUnaryCall<Q, A extends Message> extends ServerCall.Listener<Q> {
                             .asRuntimeException());
         try {
             if (!call.hasEnded()) serve.accept(this, only.orElseThrow());
-        } catch (RuntimeException failure) {
-            fail(failure);
+        } catch (StatusRuntimeException refusal) {
+            fail(refusal);
         }
     }
 
     /** Responds with the result once it is there, or fails the call. */
     void respondWith(CompletableFuture<A> result) {
         var _ =
-                result.whenComplete(
-                        (response, failure) -> {
-                            if (failure != null) fail(failure);
-                            else respond(call.held(response));
-                        });
+                result.thenAccept(response -> respond(call.held(response)))
+                        .exceptionally(
+                                failure -> {
+                                    fail(failure);
+                                    return null;
+                                });
     }
 
     void respond(A response) {
         if (call.hasEnded() || client.isCancelled()) return;
-        try {
-            client.sendHeaders(new Metadata());
-            client.sendMessage(response);
-            client.close(Status.OK, new Metadata());
-        } catch (RuntimeException failure) {
-            fail(failure);
-        }
+        client.sendHeaders(new Metadata());
+        client.sendMessage(response);
+        client.close(Status.OK, new Metadata());
     }
 
     private void fail(Throwable failure) {

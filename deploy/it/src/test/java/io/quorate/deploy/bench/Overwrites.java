@@ -36,10 +36,9 @@ final class Overwrites extends Scenario {
     @Override
     void measure() throws IOException, InterruptedException {
         Cluster cluster = patientCluster("--history-keep=" + historyKeep);
-        Program load =
-                cluster.kvctl(
-                        "bench put -o json --warmup 0 --seconds %d --clients %d --keys %d --value-size %d"
-                                .formatted(60 * minutes, clients, keys, valueBytes));
+        String words =
+                "bench put -o json --warmup 0 --seconds %d --clients %d --keys %d --value-size %d";
+        Program load = cluster.kvctl(words.formatted(60 * minutes, clients, keys, valueBytes));
         printHead(
                 "minute",
                 "revision",
