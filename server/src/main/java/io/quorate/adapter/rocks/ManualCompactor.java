@@ -186,10 +186,14 @@ final class ManualCompactor implements AutoCloseable {
             if (isWritten) throttle.overwritten(now);
             isWritten = false;
             if (isShortOfSpace()) return hasDeletes || throttle.allowsPass(now);
-            // A pass over VALUES flushes the whole store, so a few deletes wait for more.
-            if (family == ColumnFamily.VALUES && hasDeletes && !hasGarbage) {
-                long garbage = deletedValues.get() * new BlobFiles(db, handle).bytesPerValue();
-                if (garbage < GarbageScan.GARBAGE_BYTES_MIN) return throttle.allowsRarePass(now);
+            if (family == ColumnFamily.VALUES && hasDeletes) {
+                var blobs = new BlobFiles(db, handle);
+                long garbage = deletedValues.get() * blobs.bytesPerValue();
+                if (scan.isWorthFreeing(garbage, blobs.bytes()))
+                    return throttle.allowsUrgentPass(now);
+                // A pass over VALUES flushes the whole store, so a few deletes wait for more.
+                if (garbage < GarbageScan.GARBAGE_BYTES_MIN && !hasGarbage)
+                    return throttle.allowsRarePass(now);
             }
             return (hasDeletes || hasGarbage)
                     ? throttle.allowsPass(now)

@@ -53,6 +53,14 @@ final class ScanThrottle {
         return hasPaused(nowNanos, PAUSE_FACTOR);
     }
 
+    /**
+     * Whether a pass that is known to free much may begin. It gets only the shortest pause, or a
+     * slow disk would let garbage grow faster than it is freed.
+     */
+    boolean allowsUrgentPass(long nowNanos) {
+        return hasPaused(nowNanos, 0);
+    }
+
     boolean allowsRarePass(long nowNanos) {
         return nowNanos - endedNanos >= RARE_PAUSE_NANOS && allowsPass(nowNanos);
     }

@@ -26,6 +26,12 @@ class ScanThrottleTest {
     }
 
     @Test
+    void aPassThatFreesMuchWaitsOnlyFiveSeconds() {
+        assertFalse(throttle.allowsUrgentPass(4 * SECOND));
+        assertTrue(throttle.allowsUrgentPass(5 * SECOND));
+    }
+
+    @Test
     void aPassThatFreesLittleWaitsTenMinutes() {
         assertFalse(throttle.allowsRarePass(599 * SECOND));
         assertTrue(throttle.allowsRarePass(600 * SECOND));
