@@ -36,6 +36,7 @@ import io.quorate.etcd.WatchGrpc;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.transport.Responses;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Member;
 
 import org.slf4j.Logger;
@@ -438,9 +439,16 @@ public final class EtcdApi {
                 .asRuntimeException();
     }
 
+    /**
+     * Ends a stream. A removed member never says "no leader": etcd's clients would give the stream
+     * up, although the other members can serve it.
+     */
     static void fail(EtcdCall call, StreamObserver<?> responses, StatusRuntimeException why) {
         if (call.hasEnded()) return;
         call.end();
-        Responses.fail(responses, why);
+        boolean isLeftOut =
+                call.node().first().isExcluded().getAsBoolean()
+                        && EtcdErrors.has(why, ErrorReason.NO_LEADER);
+        Responses.fail(responses, isLeftOut ? EtcdError.TIMED_OUT.exception() : why);
     }
 }

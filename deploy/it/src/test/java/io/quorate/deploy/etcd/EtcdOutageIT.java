@@ -157,10 +157,12 @@ class EtcdOutageIT {
     }
 
     @Test
-    void aRemovedMemberEndsItsWatches() {
-        Iterator<String> lines = watch(false);
+    void aRemovedMemberEndsItsWatchesSoThatTheirClientsResumeThem() {
+        Iterator<String> patient = watch(false);
+        Iterator<String> impatient = watch(true);
         cluster.changeMembers("member", "remove", "--force", "n1");
-        assertNext("request timed out", lines);
+        assertNext("request timed out", patient);
+        assertNext("request timed out", impatient);
     }
 
     @Test
