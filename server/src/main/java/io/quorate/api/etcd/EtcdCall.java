@@ -62,7 +62,7 @@ final class EtcdCall {
      */
     private static final long RETRY_TIMEOUT_MILLIS = 7_000;
 
-    private static final long RETRY_MILLIS = 25;
+    static final long RETRY_MILLIS = 25;
 
     /**
      * The timeout of one attempt of an idempotent request, so that the request is retried if the
@@ -378,9 +378,8 @@ final class EtcdCall {
             if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
             return detail.getOutcome() == OperationOutcome.NOT_DONE
                     && switch (detail.getReason()) {
-                        case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
                         case OVERLOADED -> request instanceof RangeRequest || detail.getKeyLocked();
-                        default -> false;
+                        default -> EtcdErrors.isForLackOfLeader(detail);
                     };
         }
     }

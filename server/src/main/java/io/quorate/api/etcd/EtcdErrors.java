@@ -108,6 +108,14 @@ final class EtcdErrors implements ServerInterceptor {
                 : EtcdError.NO_USER;
     }
 
+    /** Whether the end of an election may cure this failure. */
+    static boolean isForLackOfLeader(ErrorDetail detail) {
+        return switch (detail.getReason()) {
+            case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
+            default -> false;
+        };
+    }
+
     static boolean has(Throwable failure, ErrorReason reason) {
         return GrpcErrors.detailOf(failure).getReason() == reason;
     }

@@ -40,16 +40,19 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
     private final EtcdWatchStream stream;
+    private final EtcdCall call;
     private final EtcdNode node;
     private final PartialRevisions partial;
     private final long id;
     private final Etcd.WatchCreateRequest request;
     private final long createdAt;
-    private final EtcdCall.InnerCall<WatchRequest, WatchResponse> inner;
+    private final long startNanos = System.nanoTime();
 
     /** The buffered events of a revision that has not fully arrived. */
     private final List<Mvcc.Event> held = new ArrayList<>();
 
+    private EtcdCall.InnerCall<WatchRequest, WatchResponse> inner;
+    private WatchRequest innerRequest = WatchRequest.getDefaultInstance();
     private Runnable requestProgress = () -> {};
     private long heldBytes;
 
@@ -63,22 +66,26 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
 
     EtcdWatch(EtcdWatchStream stream, EtcdCall call, long id, Etcd.WatchCreateRequest request) {
         this.stream = stream;
+        this.call = call;
         this.node = call.node();
         this.partial = stream.partial();
         this.id = id;
         this.request = request;
         this.createdAt = node.revision();
+        this.inner = newInnerCall();
+    }
+
+    private EtcdCall.InnerCall<WatchRequest, WatchResponse> newInnerCall() {
         Consumer<Runnable> opened = trigger -> requestProgress = trigger;
-        this.inner =
-                call.innerCall(
-                        WatchGrpc.getWatchMethod(),
-                        context ->
-                                context.withValues(
-                                        WatchService.PROGRESS_TRIGGER,
-                                        opened,
-                                        WatchService.WAITS_FOR_LEADER,
-                                        stream::waitsForLeader),
-                        this);
+        return call.innerCall(
+                WatchGrpc.getWatchMethod(),
+                context ->
+                        context.withValues(
+                                WatchService.PROGRESS_TRIGGER,
+                                opened,
+                                WatchService.WAITS_FOR_LEADER,
+                                stream::waitsForLeader),
+                this);
     }
 
     /** Starts the watch. If its start revision is in the future, earlier events are dropped. */
@@ -96,7 +103,25 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         if (leavesOut(Etcd.WatchCreateRequest.FilterType.NOPUT))
             watch.addFilters(WatchFilter.NO_PUT);
         else if (leavesOutDeletes()) watch.addFilters(WatchFilter.NO_DELETE);
-        inner.start(watch.build());
+        innerRequest = watch.build();
+        inner.start(innerRequest);
+    }
+
+    /**
+     * Whether a refused watch should wait for an election and open again. etcd's Go client gives a
+     * watch up for good after "no leader", so a short election must not cause that error.
+     */
+    private boolean waitsForElection(ErrorDetail refusal) {
+        return !isCreated
+                && EtcdErrors.isForLackOfLeader(refusal)
+                && node.first().mayGetLeader()
+                && call.mayRetry(startNanos);
+    }
+
+    private void openAgain() {
+        if (call.hasEnded()) return;
+        inner = newInnerCall();
+        inner.start(innerRequest);
     }
 
     /** Whether the watch's start revision is above this member's current revision plus 1. */
@@ -231,6 +256,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     public void ended(Optional<StatusRuntimeException> failure) {
         StatusRuntimeException why = failure.orElseGet(EtcdError.TIMED_OUT::exception);
         ErrorDetail detail = GrpcErrors.detailOf(why);
+        if (waitsForElection(detail)) {
+            var _ = call.pause(EtcdCall.RETRY_MILLIS).thenRun(this::openAgain);
+            return;
+        }
         stream.remove(this);
         switch (detail.getReason()) {
             case COMPACTED -> {
