@@ -113,6 +113,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
      */
     private boolean waitsForElection(ErrorDetail refusal) {
         return !isCreated
+                && !stream.waitsForLeader()
                 && EtcdErrors.isForLackOfLeader(refusal)
                 && node.first().mayGetLeader()
                 && call.mayRetry(startNanos);
