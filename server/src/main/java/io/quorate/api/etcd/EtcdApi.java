@@ -36,7 +36,6 @@ import io.quorate.etcd.WatchGrpc;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.transport.Responses;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Member;
 
 import org.slf4j.Logger;
@@ -265,6 +264,10 @@ public final class EtcdApi {
         return node.filter(its -> its.availability().wasBehind()).isPresent();
     }
 
+    private boolean isExcluded() {
+        return node.filter(its -> its.first().isExcluded().getAsBoolean()).isPresent();
+    }
+
     /** Starts serving etcd calls. Call it once the local replica of the metadata group is open. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));
@@ -291,7 +294,7 @@ public final class EtcdApi {
             services.add(
                     ServerInterceptors.intercept(
                             ServerInterceptors.interceptForward(service.build(), before),
-                            new EtcdErrors()));
+                            new EtcdErrors(this::isExcluded)));
         }
         return services;
     }
@@ -439,16 +442,10 @@ public final class EtcdApi {
                 .asRuntimeException();
     }
 
-    /**
-     * Ends a stream. A removed member never says "no leader": etcd's clients would give the stream
-     * up, although the other members can serve it.
-     */
+    /** Ends a stream with an error. */
     static void fail(EtcdCall call, StreamObserver<?> responses, StatusRuntimeException why) {
         if (call.hasEnded()) return;
         call.end();
-        boolean isLeftOut =
-                call.node().first().isExcluded().getAsBoolean()
-                        && EtcdErrors.has(why, ErrorReason.NO_LEADER);
-        Responses.fail(responses, isLeftOut ? EtcdError.TIMED_OUT.exception() : why);
+        Responses.fail(responses, why);
     }
 }

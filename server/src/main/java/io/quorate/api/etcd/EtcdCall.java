@@ -379,7 +379,8 @@ final class EtcdCall {
             return detail.getOutcome() == OperationOutcome.NOT_DONE
                     && switch (detail.getReason()) {
                         case OVERLOADED -> request instanceof RangeRequest || detail.getKeyLocked();
-                        default -> EtcdErrors.isForLackOfLeader(detail);
+                        case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
+                        default -> false;
                     };
         }
     }

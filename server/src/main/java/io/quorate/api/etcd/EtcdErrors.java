@@ -20,10 +20,15 @@ import io.quorate.v1.ErrorReason;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Translates Quorate's errors into etcd's. Must wrap every interceptor that may refuse a call. */
-final class EtcdErrors implements ServerInterceptor {
+/**
+ * Translates Quorate's errors into etcd's. Must wrap every interceptor that may refuse a call.
+ *
+ * @param isExcluded whether this node was removed from the cluster, or has lost its disk
+ */
+record EtcdErrors(BooleanSupplier isExcluded) implements ServerInterceptor {
 
     /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
     private static final Set<String> REPEATABLE =
@@ -54,7 +59,7 @@ final class EtcdErrors implements ServerInterceptor {
         return next.startCall(translated, headers);
     }
 
-    private static Status translate(
+    private Status translate(
             MethodDescriptor<?, ?> method,
             Metadata headers,
             CallMeter meter,
@@ -74,9 +79,10 @@ final class EtcdErrors implements ServerInterceptor {
         Optional<EtcdError> error = of(detail.getReason(), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // After a "no leader" error, etcd's clients never reopen a stream. So send that error only
-        // to a client that set the require-leader header.
-        boolean mayEnd =
-                EtcdCall.needsLeader(headers) && detail.getReason() != ErrorReason.SHUTTING_DOWN;
+        // to a client that set the require-leader header, and not if this member is only leaving.
+        boolean isLeaving =
+                detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
+        boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;
         return !method.getType().serverSendsOneMessage()
                         && !mayEnd
                         && EtcdError.NO_LEADER.is(ofEtcd)
@@ -106,14 +112,6 @@ final class EtcdErrors implements ServerInterceptor {
         return EtcdCall.authorization(headers).isPresent()
                 ? EtcdError.INVALID_TOKEN
                 : EtcdError.NO_USER;
-    }
-
-    /** Whether the end of an election may cure this failure. */
-    static boolean isForLackOfLeader(ErrorDetail detail) {
-        return switch (detail.getReason()) {
-            case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
-            default -> false;
-        };
     }
 
     static boolean has(Throwable failure, ErrorReason reason) {

@@ -9,6 +9,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Event;
 import io.quorate.v1.WatchFilter;
 import io.quorate.v1.WatchGrpc;
@@ -108,13 +109,14 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Whether a refused watch should wait for an election and open again. etcd's Go client gives a
-     * watch up for good after "no leader", so a short election must not cause that error.
+     * Whether a refused watch should wait for an election and open again. A member needs a leader
+     * to confirm the caller's rights. etcd's Go client gives a watch up for good after "no leader",
+     * so a short election must not cause that error. The client resumes after other errors.
      */
     private boolean waitsForElection(ErrorDetail refusal) {
         return !isCreated
+                && refusal.getReason() == ErrorReason.NOT_CONFIRMED
                 && !stream.waitsForLeader()
-                && EtcdErrors.isForLackOfLeader(refusal)
                 && node.first().mayGetLeader()
                 && call.mayRetry(startNanos);
     }

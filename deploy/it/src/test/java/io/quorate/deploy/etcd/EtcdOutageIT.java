@@ -111,6 +111,7 @@ class EtcdOutageIT {
         Eventually.holds(() -> assertEquals(503, send(request("/health")).statusCode()));
         assertEquals(200, send(request("/health?serializable=true")).statusCode());
 
+        assertNext("etcdserver: no leader", post("/v3/watch", WATCH, true));
         Iterator<String> late = watch(false);
 
         cluster.startAll();
@@ -135,6 +136,24 @@ class EtcdOutageIT {
 
         assertFalse(watched.join().contains("no leader"), watched::join);
         assertFalse(signedIn.join().contains("no leader"), signedIn::join);
+    }
+
+    @Test
+    void aWatchWaitsForAnElectionIfItsRightsNeedALeader() {
+        awaitAnswer(
+                "\"header\"",
+                "/v3/auth/user/add",
+                "{\"name\":\"root\",\"password\":\"secret of root\"}");
+        awaitAnswer("\"header\"", "/v3/auth/enable", "{}");
+        long startNanos = System.nanoTime();
+        cluster.node("n2").terminate();
+        cluster.node("n2").awaitEnd();
+        Eventually.holds(() -> assertNext("no leader", post("/v3/kv/range", "{}", true)));
+
+        var watched = supplyAsync(() -> firstLine("/v3/watch", WATCH, startNanos));
+        cluster.startAll();
+
+        assertTrue(watched.join().matches("|.*user name is empty.*"), watched::join);
     }
 
     /** The first line of the answer; empty if it came after the outage had lasted too long. */
