@@ -26,6 +26,7 @@ final class RocksView implements StoreView {
     private final CloseGuard guard;
     private final Snapshot snapshot;
     private final ReadOptions readOptions;
+    private final ReadOptions unverifiedOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();
     private boolean released;
 
@@ -36,12 +37,19 @@ final class RocksView implements StoreView {
         this.guard = guard;
         this.snapshot = db.getSnapshot();
         this.readOptions = new ReadOptions().setSnapshot(snapshot);
+        this.unverifiedOptions = new ReadOptions(readOptions).setVerifyChecksums(false);
     }
 
     @Override
     public Optional<Bytes> get(ColumnFamily family, Bytes key) {
         requireOpen();
         return store.get(family, key, readOptions);
+    }
+
+    @Override
+    public Optional<Bytes> getUnverified(ColumnFamily family, Bytes key) {
+        requireOpen();
+        return store.get(family, key, unverifiedOptions);
     }
 
     @Override
@@ -91,6 +99,7 @@ final class RocksView implements StoreView {
         cursors.forEach(RocksCursor::release);
         cursors.clear();
         readOptions.close();
+        unverifiedOptions.close();
         db.releaseSnapshot(snapshot);
         snapshot.close();
     }

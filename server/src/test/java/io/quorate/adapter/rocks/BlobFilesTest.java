@@ -4,9 +4,19 @@ import static io.quorate.core.store.ColumnFamily.VALUES;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreStats;
@@ -209,12 +219,38 @@ final class BlobFilesTest {
     void aFlippedBitInABlobFileIsFoundBeforeAnInstall() throws IOException {
         fill();
         assertEquals(Optional.empty(), store.whyCorrupt());
+        flipBitInBlobFile();
+        assertTrue(store.whyCorrupt().isPresent());
+    }
+
+    @Test
+    void aRangeNeverReturnsAValueWithAFlippedBit() throws IOException {
+        store.addValues();
+        var state = new KeyValueMachine(store);
+        var raise = new Command.RaiseVersion(ClusterVersion.WITH_SEPARATE_VALUES);
+        var put = new Command.Put(Keyspaces.DEFAULT, key(1), value(1));
+        state.apply(List.of(Entry.command(1, 1, CommandCodec.encode(raise)))).orElseThrow();
+        state.apply(List.of(Entry.command(1, 2, CommandCodec.encode(put)))).orElseThrow();
+        store.flush();
+        assertEquals(value(1), firstValueOfRange());
+
+        flipBitInBlobFile();
+        assertThrows(InvariantViolation.class, this::firstValueOfRange);
+    }
+
+    private Bytes firstValueOfRange() {
+        try (KeyValueView view = new KeyValueMachine(store).view();
+                RangeCursor keys = view.range(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY)) {
+            return keys.next(1, VALUE_BYTES).versions().getFirst().version().value();
+        }
+    }
+
+    private void flipBitInBlobFile() throws IOException {
         store.close();
         Path file = files(".blob").getLast();
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2 + 100] ^= 1;
         Files.write(file, bytes);
         open();
-        assertTrue(store.whyCorrupt().isPresent());
     }
 }

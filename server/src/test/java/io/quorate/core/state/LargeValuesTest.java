@@ -214,6 +214,24 @@ class LargeValuesTest {
         assertEquals(Outcome.Branch.SUCCESS, ((Outcome.Txn) apply(state, txn)).branch());
     }
 
+    /** The hash of a stub is that of the live version, so it does not match after a delete. */
+    @Test
+    void aRangeOfThePastHasTheValuesOfOverwrittenAndDeletedKeys() {
+        for (int i = 0; i < 3; i++) apply(state, put(i));
+        long revision = state.revision();
+        apply(state, new Command.Put(DEFAULT, key(0), value(7, LARGE_BYTES)));
+        apply(state, new Command.Delete(new Keys.One(DEFAULT, key(1)), Previous.LEFT_OUT));
+        try (KeyValueView view = state.view();
+                RangeCursor keys =
+                        view.rangeAt(DEFAULT, Bytes.EMPTY, Bytes.EMPTY, revision, Selection.ALL)) {
+            assertEquals(
+                    IntStream.range(0, 3).mapToObj(i -> value(i, LARGE_BYTES)).toList(),
+                    keys.next(10, 1 << 20).versions().stream()
+                            .map(its -> its.version().value())
+                            .toList());
+        }
+    }
+
     @Test
     void aScrubFindsACorruptValue() {
         apply(state, put(1));

@@ -15,6 +15,7 @@ public final class DigestScan implements AutoCloseable {
 
     private final StoreView view;
     private final RowHash hash = new RowHash();
+    private final StubValues values;
     private ColumnFamily family = ColumnFamily.LATEST;
     private StoreCursor rows;
     private Digest digest = Digest.NOTHING;
@@ -23,6 +24,7 @@ public final class DigestScan implements AutoCloseable {
     /** Creates a scan of a view. Closing the scan closes the view. */
     public DigestScan(StoreView view) {
         this.view = view;
+        this.values = new StubValues(view);
         this.rows = DigestCoverage.rows(view, family);
     }
 
@@ -65,9 +67,8 @@ public final class DigestScan implements AutoCloseable {
     private Digest hashOfStub(Bytes key, VersionRow stub) {
         Bytes value = view.get(ColumnFamily.VALUES, stub.valueKey()).orElse(Bytes.EMPTY);
         bytes += value.size();
-        Digest whole = hash.of(family, key, stub.asPlain(value).head(), value);
-        boolean isIntact = whole.equals(stub.hash()) && value.size() == stub.valueBytes();
-        return isIntact ? whole : hash.of(family, key, stub.head(), Bytes.EMPTY);
+        if (values.isIntact(key, stub, value)) return stub.hash();
+        return hash.of(family, key, stub.head(), Bytes.EMPTY);
     }
 
     /** The digest of the rows that were read so far. */

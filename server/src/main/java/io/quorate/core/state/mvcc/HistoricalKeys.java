@@ -39,7 +39,7 @@ final class HistoricalKeys implements RangeCursor.Keys {
             Optional<VersionRow> version =
                     VersionChain.versionAt(view, row, () -> indexed, revision);
             if (version.isPresent()) {
-                return Optional.of(new RangeCursor.Key(RowLayout.key(key), version.get()));
+                return Optional.of(new RangeCursor.Key(key, version.get()));
             }
         }
         return Optional.empty();

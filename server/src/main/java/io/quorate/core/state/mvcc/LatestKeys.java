@@ -1,6 +1,5 @@
 package io.quorate.core.state.mvcc;
 
-import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.store.StoreCursor;
 
@@ -12,8 +11,7 @@ record LatestKeys(StoreCursor latest) implements RangeCursor.Keys {
     @Override
     public Optional<RangeCursor.Key> next() {
         if (!latest.isValid()) return Optional.empty();
-        var found =
-                new RangeCursor.Key(RowLayout.key(latest.key()), VersionRow.whole(latest.value()));
+        var found = new RangeCursor.Key(latest.key(), VersionRow.whole(latest.value()));
         latest.next();
         return Optional.of(found);
     }

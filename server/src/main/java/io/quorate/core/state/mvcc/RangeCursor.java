@@ -5,8 +5,10 @@ import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Selection;
 import io.quorate.core.command.Version;
+import io.quorate.core.state.digest.StubValues;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
-import io.quorate.core.store.RowSource;
+import io.quorate.core.store.StoreView;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,8 +23,8 @@ import java.util.Queue;
  */
 public final class RangeCursor implements AutoCloseable {
 
-    /** A client's key, and the row of its version. */
-    record Key(Bytes key, VersionRow row) {}
+    /** A key as column family LATEST encodes it, and the row of its version. */
+    record Key(Bytes encoded, VersionRow row) {}
 
     /** The keys of a range, ascending. */
     interface Keys extends AutoCloseable {
@@ -40,7 +42,7 @@ public final class RangeCursor implements AutoCloseable {
     /** The memory that a sort needs for a key, beside its bytes and those of its value. */
     private static final int KEY_OVERHEAD_BYTES = 160;
 
-    private final RowSource store;
+    private final StubValues values;
     private final Keys keys;
     private final Selection selection;
 
@@ -53,8 +55,8 @@ public final class RangeCursor implements AutoCloseable {
     /** The size of the last key's value if it was not read. Pages must not depend on stubs. */
     private int unreadBytes;
 
-    RangeCursor(RowSource store, Keys keys, Selection selection) {
-        this.store = store;
+    RangeCursor(StoreView store, Keys keys, Selection selection) {
+        this.values = new StubValues(store);
         this.keys = keys;
         this.selection = selection;
         this.sorted =
@@ -103,12 +105,13 @@ public final class RangeCursor implements AutoCloseable {
         for (long seen = 1; ; seen++) {
             Optional<Key> next = keys.next();
             if (next.isEmpty()) return Optional.empty();
+            Bytes encoded = next.get().encoded();
             VersionRow row = next.get().row();
             Version version = row.versionInMemory();
             if (selection.filter().holds(version)) {
-                if (row.isStub() && needsValues()) version = row.version(store);
+                if (row.isStub() && needsValues()) version = values.version(encoded, row);
                 else if (row.isStub()) unreadBytes = row.valueBytes();
-                return Optional.of(new KeyVersion(next.get().key(), version));
+                return Optional.of(new KeyVersion(RowLayout.key(encoded), version));
             }
             if (isCanceled(seen)) return Optional.empty();
         }

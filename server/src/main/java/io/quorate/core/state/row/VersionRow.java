@@ -51,7 +51,7 @@ public record VersionRow(Bytes head, Bytes tail) {
     public record Head(
             ChangeId change, long createRevision, long version, long lease, boolean deleted) {
 
-        Version with(Bytes value) {
+        public Version with(Bytes value) {
             return new Version(value, change.revision(), createRevision, version, lease);
         }
     }
