@@ -40,7 +40,7 @@ final class EtcdKv {
         RangeQuery query = RangeQuery.of(request);
         if (query.isGet() && !query.isOfPast() && call.isAdmittedNow())
             new EtcdGet(unary, query).start(gets);
-        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges.range(call, request)));
+        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges.range(call, query)));
     }
 
     CompletableFuture<Etcd.TxnResponse> txn(EtcdCall call, Etcd.TxnRequest request) {

@@ -18,6 +18,7 @@ import io.quorate.v1.RequestContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,14 +31,17 @@ final class EtcdRanges {
     /** The heap overhead of one encoded key, in addition to its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 40;
 
-    private CompletableFuture<?> lastTurn = completedFuture(null);
+    /** From this size with its value, a key takes hardly more heap as objects than serialized. */
+    private static final long SMALL_KEY_BYTES = 4 << 10;
 
-    CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
-        RangeQuery query = RangeQuery.of(request);
+    /** Completes when all reads of several pages have ended. */
+    private CompletableFuture<Void> lastTurn = completedFuture(null);
+
+    CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, RangeQuery query) {
         // Catch up with the leader first: as in etcd, the response header carries the newest
         // revision, even for a read at a past revision.
         CompletableFuture<Void> current =
-                query.isOfPast() && !request.getSerializable()
+                query.isOfPast() && !query.request().getSerializable()
                         ? call.caughtUp()
                         : completedFuture(null);
         return current.thenCompose(_ -> readUncompacted(call, query, System.nanoTime()))
@@ -70,22 +74,11 @@ final class EtcdRanges {
                     .thenApply(found -> query.toEtcd(call, found));
         if (query.showsNoKeys())
             return count(call, query, query.context(), Etcd.RangeResponse.newBuilder());
-        var page = new Pages(call, query, true);
-        return page.gather()
-                .thenCompose(
-                        _ -> page.isComplete ? counted(call, query, page) : inTurn(call, query));
-    }
-
-    private CompletableFuture<Etcd.RangeResponse.Builder> inTurn(EtcdCall call, RangeQuery query) {
-        var pages = new Pages(call, query, false);
-        var response =
-                lastTurn.thenCompose(_ -> pages.gather())
-                        .thenCompose(_ -> counted(call, query, pages))
-                        .thenCompose(whole -> whenThereIsRoom(call, whole));
-        // The next large range read starts only after this response has been sent and counted
-        // against the memory limit.
-        lastTurn = response.handleAsync((_, _) -> null, call.node().loop());
-        return response;
+        var pages = new Pages(call, query);
+        var response = pages.gather().thenCompose(_ -> counted(call, query, pages));
+        return response.thenCompose(
+                        whole -> pages.isLarge() ? whenThereIsRoom(call, whole) : response)
+                .whenComplete((_, _) -> pages.endTurn());
     }
 
     private static <T> CompletableFuture<T> whenThereIsRoom(EtcdCall call, T response) {
@@ -118,33 +111,54 @@ final class EtcdRanges {
                         });
     }
 
-    private static final class Pages {
+    /** The pages of one range. */
+    private final class Pages {
 
         private final EtcdCall call;
         private final RangeQuery query;
-        private final boolean takesOnlyOne;
         private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
 
-        /** The keys collected from several pages, serialized. Objects would take 4x the heap. */
+        /** Small keys of a large range, serialized. Objects would take 4x the heap. */
         private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
+
+        /** Completes when this read's turn ends. Empty unless the range has several pages. */
+        private Optional<CompletableFuture<Void>> turn = Optional.empty();
+
+        /** The turn before this one, if the first page was dropped to wait for its end. */
+        private Optional<CompletableFuture<Void>> awaited = Optional.empty();
 
         private long keys;
         private long bytes;
-        private boolean isComplete;
+        private boolean hasEncoded;
 
-        Pages(EtcdCall call, RangeQuery query, boolean takesOnlyOne) {
+        Pages(EtcdCall call, RangeQuery query) {
             this.call = call;
             this.query = query;
-            this.takesOnlyOne = takesOnlyOne;
+        }
+
+        boolean isLarge() {
+            return turn.isPresent();
+        }
+
+        /** Queues this read behind the other large ones. Returns whether it may go on at once. */
+        private boolean takeTurn() {
+            awaited = Optional.of(lastTurn).filter(before -> !before.isDone());
+            lastTurn = new CompletableFuture<>();
+            turn = Optional.of(lastTurn);
+            return awaited.isEmpty();
+        }
+
+        /** Ends the turn in a later task, once the response counts against the memory limit. */
+        void endTurn() {
+            turn.ifPresent(its -> call.node().loop().execute(() -> its.complete(null)));
         }
 
         /**
          * Builds the response. Keys that are already serialized are added as an unknown protobuf
-         * field with the field number of {@code kvs}. On the wire, that is the same as {@code kvs}
-         * itself.
+         * field with the field number of {@code kvs}. On the wire, they follow {@code kvs} itself.
          */
         Etcd.RangeResponse.Builder response() {
-            if (takesOnlyOne) return response;
+            if (!hasEncoded) return response;
             return response.setUnknownFields(
                     UnknownFieldSet.newBuilder()
                             .addField(Etcd.RangeResponse.KVS_FIELD_NUMBER, encoded.build())
@@ -166,7 +180,17 @@ final class EtcdRanges {
             }
         }
 
+        /** Reads all pages. Begins again in its turn if another large read is under way. */
         CompletableFuture<Void> gather() {
+            return readPages()
+                    .thenCompose(
+                            _ ->
+                                    awaited.isEmpty()
+                                            ? completedFuture(null)
+                                            : awaited.get().thenCompose(_ -> readPages()));
+        }
+
+        private CompletableFuture<Void> readPages() {
             return call.read(
                     KvGrpc.getRangeMethod(),
                     RangeQuery.alone(query.read(), query.context()),
@@ -179,13 +203,15 @@ final class EtcdRanges {
          * the {@code more} flag and take the partial result as complete.
          */
         private boolean add(RangeResponse page) {
-            isComplete = page.getLast();
-            if (takesOnlyOne && !isComplete) return false;
+            boolean isComplete = page.getLast();
+            if (!isComplete && !isLarge() && !takeTurn()) return false;
             response.getHeaderBuilder().setRevision(page.getHeader().getRevision());
             response.setMore(page.getMore() || !isComplete);
             keys += page.getKvsCount();
-            if (takesOnlyOne) response.addAllKvs(EtcdKeys.toEtcd(page.getKvsList()));
-            else addEncoded(EtcdKeys.toEtcd(page.getKvsList()));
+            boolean hasSmallKeys = page.getSerializedSize() < page.getKvsCount() * SMALL_KEY_BYTES;
+            hasEncoded |= isLarge() && hasSmallKeys;
+            if (hasEncoded) addEncoded(EtcdKeys.toEtcd(page.getKvsList()));
+            else response.addAllKvs(EtcdKeys.toEtcd(page.getKvsList()));
             bytes += page.getSerializedSize() + (long) KEY_OVERHEAD_BYTES * page.getKvsCount();
             long budget = call.node().responses().bytesMax();
             if (isComplete) return true;

@@ -124,7 +124,8 @@ final class EtcdTxn {
      * or in the future, the transaction fails only if it takes the branch that contains this read.
      */
     private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
-        var range = step.query().request().toBuilder().setSerializable(false).build();
+        var range =
+                RangeQuery.of(step.query().request().toBuilder().setSerializable(false).build());
         var read = ranges.range(call, range).thenApply(found -> known(step, count(found)));
         read = EtcdErrors.recover(read, ErrorReason.COMPACTED, () -> failing(EtcdError.COMPACTED));
         return EtcdErrors.recover(

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Writes the response of etcd's Range call as JSON. A large response is written in parts. If the
- * range was read in several pages, this class gets its keys still serialized, as unknown protobuf
- * fields. Only one thread at a time may use an instance.
+ * Writes the response of etcd's Range call as JSON. A large response is written in parts. Its last
+ * keys may still be serialized, as unknown protobuf fields. Only one thread at a time may use an
+ * instance.
  */
 final class RangeWriter {
 
@@ -30,15 +30,20 @@ final class RangeWriter {
             return;
         }
         if (!hasMoreParts) out.text("{\"kvs\":[").stream();
-        List<ByteString> kvs =
+        List<ByteString> encoded =
                 range.getUnknownFields()
                         .getField(Etcd.RangeResponse.KVS_FIELD_NUMBER)
                         .getLengthDelimitedList();
-        for (int bytes = 0; bytes < PART_BYTES && written < kvs.size(); written++) {
-            out.text(written == 0 ? "" : ",").json(Mvcc.KeyValue.parseFrom(kvs.get(written)));
-            bytes += kvs.get(written).size();
+        int keys = range.getKvsCount() + encoded.size();
+        for (int bytes = 0; bytes < PART_BYTES && written < keys; written++) {
+            Mvcc.KeyValue kv =
+                    written < range.getKvsCount()
+                            ? range.getKvs(written)
+                            : Mvcc.KeyValue.parseFrom(encoded.get(written - range.getKvsCount()));
+            out.text(written == 0 ? "" : ",").json(kv);
+            bytes += kv.getSerializedSize();
         }
-        hasMoreParts = written < kvs.size();
+        hasMoreParts = written < keys;
         if (hasMoreParts) return;
         out.text("],\"header\":").json(range.getHeader());
         if (range.getMore()) out.text(",\"more\":true");

@@ -133,12 +133,12 @@ final class EtcdCallTest {
                         .setRangeEnd(ByteString.copyFromUtf8("b"))
                         .setLimit(1)
                         .setSerializable(true);
-        var current = new EtcdRanges().range(call, range.build());
+        var current = new EtcdRanges().range(call, RangeQuery.of(range.build()));
         loop.runPendingTasks();
         assertEquals(9, current.resultNow().getCount());
 
         counts = 0;
-        var past = new EtcdRanges().range(call, range.setRevision(5).build());
+        var past = new EtcdRanges().range(call, RangeQuery.of(range.setRevision(5).build()));
         loop.runPendingTasks();
         assertEquals(ErrorReason.COMPACTED, GrpcErrors.detailOf(past.exceptionNow()).getReason());
     }

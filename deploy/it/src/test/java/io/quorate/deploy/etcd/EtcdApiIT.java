@@ -37,9 +37,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
@@ -168,6 +171,26 @@ class EtcdApiIT {
     }
 
     /** etcd's Go client would drop it. */
+    @Test
+    void rangesOfSeveralPagesThatMeetComeWholeAndInOrder() throws Exception {
+        follower.putMany("mixed/a/", 40, 50_000);
+        follower.putMany("mixed/b/", 2_000, 1_000);
+        follower.putMany("mixed/c/", 40, 50_000);
+        List<ByteString> expected = keysOf(follower.range(prefix("mixed/").setKeysOnly(true)));
+        assertEquals(2_080, expected.size());
+
+        Callable<List<ByteString>> read = () -> keysOf(follower.range(prefix("mixed/")));
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var keys : threads.invokeAll(Collections.nCopies(6, read)))
+                assertEquals(expected, keys.get());
+        }
+        follower.delete(bytes("mixed/"), bytes("mixed0"));
+    }
+
+    private static List<ByteString> keysOf(Etcd.RangeResponse range) {
+        return range.getKvsList().stream().map(Mvcc.KeyValue::getKey).toList();
+    }
+
     @Test
     void nothingComesBetweenTheFragmentsOfAWatch() throws Exception {
         int watches = 6;
@@ -437,6 +460,7 @@ class EtcdApiIT {
     @Test
     void aRangeOfMoreThan16MiBComesAsJsonAndATransactionDeletesHalfOfIt() throws Exception {
         for (String half : List.of("routes/a/", "routes/b/")) follower.putMany(half, 100, 90_000);
+        follower.putMany("routes/c/", 2_000, 1_000);
         String range = "{\"key\":\"cm91dGVzLw==\",\"range_end\":\"cm91dGVzMA==\"}";
         String json =
                 SystemCommands.run(
@@ -447,7 +471,7 @@ class EtcdApiIT {
                         "http://" + cluster.nodes().getFirst().clientAddress() + "/v3/kv/range");
         var parsed = Etcd.RangeResponse.newBuilder();
         JsonFormat.parser().merge(json, parsed);
-        assertEquals(200, parsed.getCount());
+        assertEquals(List.of(2_200L, 2_200), List.of(parsed.getCount(), parsed.getKvsCount()));
         assertTrue(parsed.getKvsList().equals(follower.range(prefix("routes/")).getKvsList()));
 
         var delete =
