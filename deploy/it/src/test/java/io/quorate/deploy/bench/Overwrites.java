@@ -37,8 +37,9 @@ final class Overwrites extends Scenario {
     void measure() throws IOException, InterruptedException {
         Cluster cluster = patientCluster("--history-keep=" + historyKeep);
         String words =
-                "bench put -o json --warmup 0 --seconds %d --clients %d --keys %d --value-size %d";
-        Program load = cluster.kvctl(words.formatted(60 * minutes, clients, keys, valueBytes));
+                "bench put -o json --warmup 0 --seconds %d --clients %d --keys %d --value-size %d"
+                        .formatted(60 * minutes, clients, keys, valueBytes);
+        Program load = cluster.kvctl(words);
         printHead(
                 "minute",
                 "revision",
