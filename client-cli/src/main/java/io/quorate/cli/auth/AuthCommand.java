@@ -13,7 +13,6 @@ import java.io.IOException;
 
 @Command(
         name = "auth",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             AuthCommand.Enable.class,
             AuthCommand.Disable.class,

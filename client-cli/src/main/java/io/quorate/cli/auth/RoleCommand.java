@@ -17,7 +17,6 @@ import java.util.List;
 
 @Command(
         name = "role",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RoleCommand.Add.class,
             RoleCommand.Delete.class,

@@ -18,7 +18,6 @@ import java.util.List;
 
 @Command(
         name = "user",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             UserCommand.Add.class,
             UserCommand.Delete.class,

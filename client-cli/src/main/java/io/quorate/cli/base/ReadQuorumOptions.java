@@ -23,12 +23,11 @@ public final class ReadQuorumOptions {
     @Option(
             names = "--repair",
             paramLabel = "WHEN",
-            defaultValue = "confirmed",
             description =
                     "In a quorum keyspace, if R is a majority. confirmed: answer once"
                             + " later reads must find what this one shows. background: answer at"
                             + " once. Default: ${DEFAULT-VALUE}")
-    private Repair repair;
+    private Repair repair = Repair.confirmed;
 
     public QuorumOptions over(QuorumOptions others) {
         return new QuorumOptions(

@@ -40,13 +40,12 @@ public final class RingOptions {
     @Option(
             names = "--conflict",
             paramLabel = "RULE",
-            defaultValue = "siblings",
             description =
                     "With quorum: what becomes of writes that did not know of each"
                             + " other. siblings: all values stay. lww: the last writer wins, and"
                             + " the others are lost. counter: increments add up. set: additions"
                             + " and removals merge. Default: ${DEFAULT-VALUE}")
-    private Conflict conflict;
+    private Conflict conflict = Conflict.siblings;
 
     public QuorumSettings settings() {
         return new QuorumSettings(

@@ -77,38 +77,33 @@ public final class BenchCommand extends Subcommand {
     @Option(
             names = "--clients",
             paramLabel = "N",
-            defaultValue = "64",
             description =
                     "How many clients send requests at the same time. Default: ${DEFAULT-VALUE}")
-    private int clients;
+    private int clients = 64;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
-            defaultValue = "256",
             description = "The size of each value. Default: ${DEFAULT-VALUE}")
-    private int valueSize;
+    private int valueSize = 256;
 
     @Option(
             names = "--keys",
             paramLabel = "K",
-            defaultValue = "100000",
             description = "How many keys to use. Default: ${DEFAULT-VALUE}")
-    private int keys;
+    private int keys = 100_000;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            defaultValue = "10",
             description = "How long to measure. Default: ${DEFAULT-VALUE}")
-    private int seconds;
+    private int seconds = 10;
 
     @Option(
             names = "--warmup",
             paramLabel = "S",
-            defaultValue = "5",
             description = "How long to run before measuring. Default: ${DEFAULT-VALUE}")
-    private int warmup;
+    private int warmup = 5;
 
     @Option(
             names = "--no-load",

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 @Command(
         name = "cert",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Makes certificates for TLS, for development and tests.",
         subcommands = {CertCommand.Dev.class, CertCommand.Node.class, CertCommand.User.class},
         footer = {

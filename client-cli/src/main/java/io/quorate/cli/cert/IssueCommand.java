@@ -42,9 +42,8 @@ abstract class IssueCommand extends KvctlCommand {
     @Option(
             names = "--days",
             paramLabel = "N",
-            defaultValue = "365",
             description = "How long the certificates are valid. Default: ${DEFAULT-VALUE}")
-    private int days;
+    private int days = 365;
 
     /** The nodes and users to certify. An invalid name is an {@link IllegalArgumentException}. */
     abstract List<Subject> subjects();

@@ -18,7 +18,6 @@ import java.util.List;
 
 @Command(
         name = "group",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Shows the consensus groups, and moves their leaders.",
         subcommands = {
             GroupCommand.ListAll.class,
@@ -138,9 +137,8 @@ public final class GroupCommand extends CommandGroup {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "NAME",
-                defaultValue = "",
                 description = TransferLeaderCommand.SUCCESSOR)
-        private String successor;
+        private String successor = "";
 
         @Override
         int run(GroupView group, KvClient there) throws IOException {

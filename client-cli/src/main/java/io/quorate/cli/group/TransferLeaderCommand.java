@@ -29,8 +29,8 @@ public final class TransferLeaderCommand extends Subcommand {
             "The id of the voter that becomes the leader. Default: the voter that has most of the"
                     + " log";
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", defaultValue = "", description = SUCCESSOR)
-    private String name;
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = SUCCESSOR)
+    private String name = "";
 
     @Override
     protected int run(KvClient client) throws IOException {

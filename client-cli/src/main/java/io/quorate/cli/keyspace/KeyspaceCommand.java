@@ -15,7 +15,6 @@ import java.util.Optional;
 
 @Command(
         name = "keyspace",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Manages keyspaces, which have their own keys and limits.",
         subcommands = {
             KeyspaceCreateCommand.class,

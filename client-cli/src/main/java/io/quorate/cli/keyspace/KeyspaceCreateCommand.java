@@ -34,12 +34,11 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
     @Option(
             names = "--replication",
             paramLabel = "KIND",
-            defaultValue = "consensus",
             description =
                     "consensus: a leader orders all writes. quorum: no leader, so both"
                             + " sides of a partition can write, but there are no transactions,"
                             + " watches or leases. Default: ${DEFAULT-VALUE}")
-    private Replication replication;
+    private Replication replication = Replication.consensus;
 
     @Mixin private RingOptions ring;
 
@@ -54,18 +53,16 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
     @Option(
             names = "--group",
             paramLabel = "1|new",
-            defaultValue = "1",
             description =
                     "With 'new', the keyspace gets a group of its own: its own log, leader,"
                             + " revisions and leases. Default: ${DEFAULT-VALUE}")
-    private String group;
+    private String group = "1";
 
     @Option(
             names = "--engine",
             paramLabel = "ENGINE",
-            defaultValue = "",
             description = "The consensus engine of the new group. Default: that of group 1")
-    private String engine;
+    private String engine = "";
 
     @Mixin private KeyspaceOptions options;
 

@@ -61,9 +61,8 @@ public final class IncrCommand extends WriteCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "BY",
-            defaultValue = "1",
             description = "What to add. It may be negative. Default: 1")
-    private long addend;
+    private long addend = 1;
 
     @Mixin private UpdateQuorumOptions quorum;
 

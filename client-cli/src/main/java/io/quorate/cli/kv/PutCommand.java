@@ -92,7 +92,6 @@ public final class PutCommand extends WriteCommand {
             names = "--lease",
             paramLabel = "ID",
             converter = LeaseIdConverter.class,
-            defaultValue = "0",
             description = "Attach the key to this lease: the key is deleted when the lease ends.")
     private long lease;
 

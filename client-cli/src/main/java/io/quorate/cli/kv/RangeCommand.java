@@ -76,7 +76,6 @@ public final class RangeCommand extends ReadCommand {
     @Option(
             names = "--limit",
             paramLabel = "N",
-            defaultValue = "0",
             description = "Print at most N keys. Default: 0, which means no limit")
     private long limit;
 

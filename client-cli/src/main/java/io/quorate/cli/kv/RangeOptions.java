@@ -38,30 +38,26 @@ public final class RangeOptions {
     @Option(
             names = "--sort-by",
             paramLabel = "WHAT",
-            defaultValue = "key",
             description =
                     "What to sort by: key, value, version, or the revision that created"
                             + " (create) or last changed (mod) the key. Default: ${DEFAULT-VALUE}")
-    private By sortBy;
+    private By sortBy = By.key;
 
     @Option(
             names = "--order",
             paramLabel = "asc|desc",
-            defaultValue = "asc",
             description = "Sort ascending or descending. Default: ${DEFAULT-VALUE}")
-    private Order order;
+    private Order order = Order.asc;
 
     @Option(
             names = "--min-mod-revision",
             paramLabel = "R",
-            defaultValue = "0",
             description = "Only keys whose last change was at revision R or later.")
     private long minMod;
 
     @Option(
             names = "--max-mod-revision",
             paramLabel = "R",
-            defaultValue = "0",
             description =
                     "Only keys whose last change was at revision R or earlier. Default: 0,"
                             + " which means no bound")
@@ -70,14 +66,12 @@ public final class RangeOptions {
     @Option(
             names = "--min-create-revision",
             paramLabel = "R",
-            defaultValue = "0",
             description = "Only keys that were created at revision R or later.")
     private long minCreate;
 
     @Option(
             names = "--max-create-revision",
             paramLabel = "R",
-            defaultValue = "0",
             description =
                     "Only keys that were created at revision R or earlier. Default: 0, which"
                             + " means no bound")

@@ -76,7 +76,6 @@ public final class WatchCommand extends Subcommand {
     @Option(
             names = {"--from-revision", "--from"},
             paramLabel = "R",
-            defaultValue = "0",
             description = "The first revision to show. Default: 0, which shows changes from now on")
     private long from;
 

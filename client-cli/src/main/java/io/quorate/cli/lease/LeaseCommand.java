@@ -22,7 +22,6 @@ import java.util.Locale;
 
 @Command(
         name = "lease",
-        synopsisSubcommandLabel = "COMMAND",
         description =
                 "Manages leases: when a lease ends, the keys that are attached to it are"
                         + " deleted.",
@@ -78,7 +77,6 @@ public final class LeaseCommand extends CommandGroup {
                 names = "--id",
                 paramLabel = "ID",
                 converter = LeaseIdConverter.class,
-                defaultValue = "0",
                 description = "The id of the lease. Default: a new id that the cluster chooses")
         private long id;
 

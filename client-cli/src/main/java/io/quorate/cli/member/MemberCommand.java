@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 
 @Command(
         name = "member",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Shows and changes the members of the cluster.",
         subcommands = {
             MemberListCommand.class,

@@ -38,9 +38,8 @@ public final class MemberWriteQuorumCommand extends MemberChangeCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "GROUP",
-            defaultValue = "1",
             description = "The number of the group; 1 if none is named.")
-    private int group;
+    private int group = 1;
 
     @Override
     CompletableFuture<ChangeResult> request(KvClient client) {

@@ -42,11 +42,10 @@ public final class ExportCommand extends MoveCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            defaultValue = "-",
             description =
                     "A new file that only you can read. Its name is FILE.part until it is whole."
                             + " Default: standard output")
-    private Path file;
+    private Path file = STANDARD_STREAM;
 
     @Option(
             names = "--resume",

@@ -69,11 +69,10 @@ public final class ImportCommand extends MoveCommand {
     @Option(
             names = "--format",
             paramLabel = "NAME",
-            defaultValue = "auto",
             description =
                     "Who wrote the dump: ${COMPLETION-CANDIDATES}. The default, auto, recognizes"
                             + " all but Redis, and tables without a header.")
-    private DumpFormat format;
+    private DumpFormat format = DumpFormat.AUTO;
 
     @Mixin private EtcdOptions etcdOptions;
 

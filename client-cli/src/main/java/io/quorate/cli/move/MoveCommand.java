@@ -27,9 +27,8 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            defaultValue = "",
             description = "Only the keys that begin with PREFIX. Default: all keys")
-    private String prefix;
+    private String prefix = "";
 
     private final long startNanos = System.nanoTime();
 

@@ -53,11 +53,10 @@ public final class ShellCommand extends KvctlCommand {
     @Option(
             names = "--history",
             paramLabel = "WHAT",
-            defaultValue = "all",
             description =
                     "Which typed lines to save: ${COMPLETION-CANDIDATES}. 'no-values' leaves"
                             + " out lines with put or txn. Default: ${DEFAULT-VALUE}")
-    private ShellPrompt.History history;
+    private ShellPrompt.History history = ShellPrompt.History.all;
 
     @Option(
             names = {"-e", "--exit-on-failure"},

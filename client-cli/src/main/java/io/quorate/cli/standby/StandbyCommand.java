@@ -14,7 +14,6 @@ import java.util.Optional;
 
 @Command(
         name = "standby",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Shows the sites, and moves the cluster to a standby site.",
         subcommands = {
             StandbyStatusCommand.class,

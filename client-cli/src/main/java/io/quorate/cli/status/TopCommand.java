@@ -51,7 +51,6 @@ public final class TopCommand extends Subcommand {
     @Option(
             names = "--count",
             paramLabel = "N",
-            defaultValue = "0",
             description = "End after N refreshes. Default: 0, which means no end")
     private long count;
 

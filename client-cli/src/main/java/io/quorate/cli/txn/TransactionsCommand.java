@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 
 @Command(
         name = "transactions",
-        synopsisSubcommandLabel = "COMMAND",
         description = "Shows the open transactions across groups.",
         subcommands = TransactionsCommand.ListAll.class,
         footer = {"", "'kvctl txn' runs them.", "", "Examples:", "  kvctl transactions list"})

@@ -103,32 +103,28 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            defaultValue = "10",
             description = "How long the clients work. Default: ${DEFAULT-VALUE}")
-    private int seconds;
+    private int seconds = 10;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            defaultValue = "8",
             description = "How many clients work at the same time. Default: ${DEFAULT-VALUE}")
-    private int clients;
+    private int clients = 8;
 
     @Option(
             names = "--keys",
             paramLabel = "K",
-            defaultValue = "16",
             description =
                     "How many keys the clients share. With fewer keys, more requests meet on"
                             + " one key. Default: ${DEFAULT-VALUE}")
-    private int keys;
+    private int keys = 16;
 
     @Option(
             names = "--model",
             paramLabel = "MODEL",
-            defaultValue = "all",
             description = "What to check: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}")
-    private Model model;
+    private Model model = Model.ALL;
 
     @Option(
             names = "--seed",
