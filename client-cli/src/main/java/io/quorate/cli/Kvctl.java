@@ -153,13 +153,13 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(interruption::onShutdown, "interrupted"));
         String[] given =
                 args.length == 0 && streams.isInteractive() ? SHELL : Arguments.exact(args);
-        int code = run(given, streams, interruption, new Clients.PerCommand());
+        int code = run(given, streams, interruption, Clients.perCommand());
         Runtime.getRuntime().halt(code);
     }
 
     /** Runs one command, and returns its {@link ExitCode}. */
     public static int run(String[] args, Streams streams) {
-        return run(args, streams, new Interruption(), new Clients.PerCommand());
+        return run(args, streams, new Interruption(), Clients.perCommand());
     }
 
     public static int run(
@@ -242,7 +242,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
 
     /** Builds the picocli model with every subcommand, for help and completion. */
     public static CommandLine whole(Streams streams) {
-        return model(new Kvctl(streams, new Interruption(), new Clients.PerCommand()), List.of());
+        return model(new Kvctl(streams, new Interruption(), Clients.perCommand()), List.of());
     }
 
     /**

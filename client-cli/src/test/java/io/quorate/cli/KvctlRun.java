@@ -43,7 +43,7 @@ public record KvctlRun(int code, byte[] outBytes, String err) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
         Streams streams = streams(environment, in, out, err, false);
-        int code = Kvctl.run(args, streams, end, new Clients.PerCommand());
+        int code = Kvctl.run(args, streams, end, Clients.perCommand());
         return new KvctlRun(code, out.toByteArray(), err.toString());
     }
 

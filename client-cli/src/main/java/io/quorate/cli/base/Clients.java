@@ -12,8 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Opens and closes the clients of commands. */
-public interface Clients {
+/** Opens and closes the clients of commands. Thread-safe. */
+public final class Clients implements AutoCloseable {
+
+    /**
+     * The maximum number of open clients. Opening one more first closes all of them. That is rare,
+     * because most commands in a shell have the same settings and share a client.
+     */
+    private static final int OPEN_MAX = 8;
 
     /** How a client connects. Commands with equal settings can share their connections. */
     record Settings(
@@ -36,71 +42,43 @@ public interface Clients {
         }
     }
 
+    private final Map<Settings, KvClient> open = new LinkedHashMap<>();
+    private final boolean isPooled;
+
+    private Clients(boolean isPooled) {
+        this.isPooled = isPooled;
+    }
+
+    /** Opens a new client for each command, for a process that runs only one command. */
+    public static Clients perCommand() {
+        return new Clients(false);
+    }
+
+    /** Keeps clients open, with their connections, from one command to the next. */
+    public static Clients pooled() {
+        return new Clients(true);
+    }
+
     /**
      * A client for one command.
      *
      * @param streams where to ask for a password
      * @throws IllegalArgumentException if an endpoint, a file or the login is invalid
      */
-    KvClient open(Settings settings, RequestOptions options, Streams streams);
-
-    /** Releases the client after its command has finished. */
-    void release(KvClient client);
-
-    /** Aborts the command that uses this client, by ending its calls. Any thread may call this. */
-    void abort(KvClient client);
-
-    /** Opens a new client for each command, for a process that runs only one command. */
-    final class PerCommand implements Clients {
-
-        @Override
-        public KvClient open(Settings settings, RequestOptions options, Streams streams) {
-            return settings.build(options, streams);
-        }
-
-        @Override
-        public void release(KvClient client) {
-            client.close();
-        }
-
-        @Override
-        public void abort(KvClient client) {
-            client.close();
-        }
+    synchronized KvClient open(Settings settings, RequestOptions options, Streams streams) {
+        if (!open.containsKey(settings) && open.size() == OPEN_MAX) close();
+        return open.computeIfAbsent(settings, _ -> settings.build(options, streams)).with(options);
     }
 
-    /** Keeps clients open, with their connections, from one command to the next. Thread-safe. */
-    final class Pooled implements Clients, AutoCloseable {
+    /** Releases the client after its command has finished. */
+    void release() {
+        if (!isPooled) close();
+    }
 
-        /**
-         * The maximum number of pooled clients. Opening one more first closes all of them. That is
-         * rare, because most commands in a shell have the same settings and share a client.
-         */
-        private static final int OPEN_MAX = 8;
-
-        private final Map<Settings, KvClient> open = new LinkedHashMap<>();
-
-        @Override
-        public synchronized KvClient open(
-                Settings settings, RequestOptions options, Streams streams) {
-            if (!open.containsKey(settings) && open.size() == OPEN_MAX) close();
-            return open.computeIfAbsent(settings, _ -> settings.build(options, streams))
-                    .with(options);
-        }
-
-        @Override
-        public void release(KvClient client) {}
-
-        /** Closes all clients and ends their calls. The next command opens a new client. */
-        @Override
-        public void abort(KvClient client) {
-            close();
-        }
-
-        @Override
-        public synchronized void close() {
-            open.values().forEach(KvClient::close);
-            open.clear();
-        }
+    /** Closes all clients and ends their calls. The next command opens a new client. */
+    @Override
+    public synchronized void close() {
+        open.values().forEach(KvClient::close);
+        open.clear();
     }
 }

@@ -47,6 +47,7 @@ public abstract class Subcommand extends KvctlCommand {
         return QuorumOptions.DEFAULT;
     }
 
+
     private KvClient withQuorum(KvClient client) {
         if (quorum().equals(QuorumOptions.DEFAULT)) return client;
         return client.with(client.options().withQuorum(quorum()));
@@ -57,10 +58,10 @@ public abstract class Subcommand extends KvctlCommand {
         LibraryLogs.silence();
         Clients clients = context().clients;
         KvClient client = orUsageError(this::openClient);
-        interruption().onInterrupt(() -> clients.abort(client));
+        interruption().onInterrupt(clients::close);
         int code = run(withQuorum(client));
         streams().flush();
-        clients.release(client);
+        clients.release();
         return code;
     }
 

@@ -81,7 +81,7 @@ public final class ShellCommand extends KvctlCommand {
     public Integer call() throws IOException {
         var onFailure = exitOnFailure ? Shell.OnFailure.ENDS : Shell.OnFailure.GOES_ON;
         Map<String, String> defaults = globals().environment();
-        try (var clients = new Clients.Pooled()) {
+        try (var clients = Clients.pooled()) {
             var shell = new Shell(runner, streams(), defaults, clients, onFailure);
             return streams().isInteractive() ? interactive(shell) : script(shell);
         }

@@ -227,7 +227,7 @@ final class ShellTest {
                     }
                 };
         var defaults = Map.of("KVCTL_ENDPOINTS", cluster.member(1).address());
-        try (var clients = new Clients.Pooled()) {
+        try (var clients = Clients.pooled()) {
             new Shell(Kvctl::run, KvctlRun.streams(), defaults, clients, Shell.OnFailure.GOES_ON)
                     .run(lines);
         }
