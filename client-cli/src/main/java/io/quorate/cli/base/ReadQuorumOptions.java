@@ -31,6 +31,6 @@ public final class ReadQuorumOptions {
 
     public QuorumOptions over(QuorumOptions others) {
         return new QuorumOptions(
-                RingOptions.number(r), others.w(), others.isSloppy(), repair == Repair.background);
+                Subcommand.number(r), others.w(), others.isSloppy(), repair == Repair.background);
     }
 }

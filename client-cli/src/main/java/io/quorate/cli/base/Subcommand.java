@@ -14,6 +14,8 @@ import picocli.CommandLine.Model.CommandSpec;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -46,7 +48,6 @@ public abstract class Subcommand extends KvctlCommand {
     protected QuorumOptions quorum() {
         return QuorumOptions.DEFAULT;
     }
-
 
     private KvClient withQuorum(KvClient client) {
         if (quorum().equals(QuorumOptions.DEFAULT)) return client;
@@ -149,5 +150,10 @@ public abstract class Subcommand extends KvctlCommand {
     /** The exact bytes of a command-line argument, such as a key. */
     public static Bytes bytes(String argument) {
         return Bytes.wrap(Arguments.bytes(argument));
+    }
+
+    /** The value of a numeric option, in the form that the client takes. */
+    public static OptionalInt number(Optional<Integer> given) {
+        return given.map(OptionalInt::of).orElseGet(OptionalInt::empty);
     }
 }

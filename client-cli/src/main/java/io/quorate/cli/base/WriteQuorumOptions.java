@@ -22,6 +22,6 @@ public final class WriteQuorumOptions {
     private boolean isSloppy;
 
     public QuorumOptions options() {
-        return new QuorumOptions(OptionalInt.empty(), RingOptions.number(w), isSloppy, false);
+        return new QuorumOptions(OptionalInt.empty(), Subcommand.number(w), isSloppy, false);
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.Interruption;
-import io.quorate.cli.base.RingOptions;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -66,12 +65,7 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
     @Override
     protected int run(KvClient client) throws IOException {
         rejectEmpty("--replicas", replicas);
-        var ring =
-                new RingAlteration(
-                        RingOptions.number(copies),
-                        RingOptions.number(r),
-                        RingOptions.number(w),
-                        replicas);
+        var ring = new RingAlteration(number(copies), number(r), number(w), replicas);
         if (ring.equals(RingAlteration.NONE))
             rejectOptions("without --copies, --r, --w or --replicas", "--wait");
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);

@@ -1,9 +1,9 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.RingOptions;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
+import io.quorate.client.QuorumSettings;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 @Command(
         name = "create",
@@ -31,6 +32,13 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
         quorum
     }
 
+    enum Conflict {
+        siblings,
+        lww,
+        counter,
+        set
+    }
+
     @Option(
             names = "--replication",
             paramLabel = "KIND",
@@ -40,7 +48,35 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
                             + " watches or leases. Default: ${DEFAULT-VALUE}")
     private Replication replication = Replication.consensus;
 
-    @Mixin private RingOptions ring;
+    @Option(
+            names = "--copies",
+            paramLabel = "N",
+            description =
+                    "With quorum: how many members hold the keys, 1 to 5. Default: 3,"
+                            + " or all if they are fewer")
+    private Optional<Integer> copies;
+
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description = "With quorum: how many replicas answer a read. Default: a majority")
+    private Optional<Integer> r;
+
+    @Option(
+            names = "--w",
+            paramLabel = "W",
+            description = "With quorum: how many replicas store a write. Default: a majority")
+    private Optional<Integer> w;
+
+    @Option(
+            names = "--conflict",
+            paramLabel = "RULE",
+            description =
+                    "With quorum: what becomes of writes that did not know of each"
+                            + " other. siblings: all values stay. lww: the last writer wins, and"
+                            + " the others are lost. counter: increments add up. set: additions"
+                            + " and removals merge. Default: ${DEFAULT-VALUE}")
+    private Conflict conflict = Conflict.siblings;
 
     @Option(
             names = "--replicas",
@@ -78,7 +114,7 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
         if (replication == Replication.quorum) {
             rejectOptions("with '--replication quorum'", "--group", "--engine");
             rejectEmpty("--replicas", replicas);
-            return keyspaces.createQuorum(name, options.limits(), ring.settings(), replicas);
+            return keyspaces.createQuorum(name, options.limits(), ringSettings(), replicas);
         }
         rejectOptions(
                 "without '--replication quorum'",
@@ -91,5 +127,16 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
         if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
         rejectOptions("without '--group new'", "--engine");
         return keyspaces.create(name, options.limits());
+    }
+
+    private QuorumSettings ringSettings() {
+        QuorumSettings.Conflict rule =
+                switch (conflict) {
+                    case siblings -> QuorumSettings.Conflict.SIBLINGS;
+                    case lww -> QuorumSettings.Conflict.LAST_WRITER_WINS;
+                    case counter -> QuorumSettings.Conflict.COUNTER;
+                    case set -> QuorumSettings.Conflict.SET;
+                };
+        return new QuorumSettings(number(copies), number(r), number(w), rule);
     }
 }

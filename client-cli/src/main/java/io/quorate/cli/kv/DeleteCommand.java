@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -58,6 +59,9 @@ import java.util.stream.Stream;
             "  kvctl delete -- -key            a key that begins with '-'"
         })
 public final class DeleteCommand extends WriteCommand {
+
+    /** The most keys in one chunk of a range that is too large for one atomic delete. */
+    private static final int CHUNK_KEYS_MAX = 5_000;
 
     @Mixin private KeyOptions named;
 
@@ -110,15 +114,36 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     private int deleteInChunks(Kv store, Keys.Range range) throws IOException {
-        var chunks = new ChunkedRangeDelete(store, range);
-        DeleteResult result;
-        try (var _ = ProgressLine.show(streams(), "delete", chunks::count)) {
-            result = chunks.run();
+        var count = new AtomicLong();
+        Header last;
+        try (var _ = ProgressLine.show(streams(), "delete", count::get)) {
+            last = deleteChunks(store, range, count);
         } catch (KvException ended) {
-            if (chunks.count() == 0) throw ended;
-            return reportPartial(chunks.count() + " keys are deleted", ended);
+            if (count.get() == 0) throw ended;
+            return reportPartial(count.get() + " keys are deleted", ended);
         }
-        return report(result);
+        return report(new DeleteResult(last, count.get()));
+    }
+
+    /** Deletes a range in atomic chunks, and counts its keys. Returns the last chunk's header. */
+    private static Header deleteChunks(Kv store, Keys.Range range, AtomicLong count) {
+        Bytes start = range.start();
+        int keys = CHUNK_KEYS_MAX;
+        while (true) {
+            var query = RangeQuery.between(start, range.end()).keysOnly().limitedTo(keys + 1L);
+            List<KeyValue> found = store.range(query).kvs();
+            Bytes end = found.size() > keys ? found.getLast().key() : range.end();
+            try {
+                DeleteResult chunk = store.delete(Keys.between(start, end));
+                count.addAndGet(chunk.count());
+                if (end.equals(range.end())) return chunk.header();
+                start = end;
+            } catch (KvException why) {
+                // If the values make a chunk too large, retry with fewer keys.
+                if (why.reason() != Reason.TOO_LARGE || keys == 1) throw why;
+                keys = Math.max(1, keys / 4);
+            }
+        }
     }
 
     private int deleteAll(Kv store, List<Bytes> keys) throws IOException {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -141,10 +142,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         }
         var table = new Table("GROUP", "KEYSPACE", "MAY LOSE");
         for (Standby.Lag lag : plan.lags()) {
-            String time =
-                    lag.behind()
-                            .map(behind -> "the last " + LagFormatter.seconds(behind))
-                            .orElse("an unknown time");
+            Optional<String> behind = lag.behind().map(StandbyStatusCommand::seconds);
+            String time = behind.map(seconds -> "the last " + seconds).orElse("an unknown time");
             table.row(Integer.toString(lag.group()), lag.keyspace(), "the writes of " + time);
         }
         table.print(streams);
@@ -181,7 +180,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 .field("epoch", plan.epoch())
                 .field("voters", plan.voters())
                 .field("left_out", leftOut(plan, status))
-                .objects("lags", plan.lags(), lag -> LagFormatter.fields(json, lag))
+                .objects("lags", plan.lags(), lag -> StandbyStatusCommand.fields(json, lag))
                 .object("last_revisions");
         new TreeMap<>(report.lastRevisions())
                 .forEach((keyspace, revision) -> json.field(keyspace, revision.longValue()));

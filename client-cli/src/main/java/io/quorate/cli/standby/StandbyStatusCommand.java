@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 @Command(
         name = "status",
@@ -54,7 +55,7 @@ final class StandbyStatusCommand extends Subcommand {
                         site.name(),
                         Integer.toString(lag.group()),
                         lag.keyspace(),
-                        lag.behind().map(LagFormatter::seconds).orElse("unknown"));
+                        lag.behind().map(StandbyStatusCommand::seconds).orElse("unknown"));
         }
         sites.print(streams);
         boolean hasStandby = status.sites().stream().anyMatch(site -> !site.isPrimary());
@@ -63,7 +64,8 @@ final class StandbyStatusCommand extends Subcommand {
         else streams.line("there is no standby site");
         streams.line("");
         streams.line(
-                "standby timeout: " + status.timeout().map(LagFormatter::seconds).orElse("off"));
+                "standby timeout: "
+                        + status.timeout().map(StandbyStatusCommand::seconds).orElse("off"));
         if (status.isSwitchingOver()) streams.line("a switchover is under way");
         streams.listLine("quorum keyspaces, which have no standby", status.quorumKeyspaces());
         streams.listLine("still moving to the primary site", status.movingKeyspaces());
@@ -99,6 +101,16 @@ final class StandbyStatusCommand extends Subcommand {
                 member ->
                         json.field("id", member.id())
                                 .field("state", Text.lowerCase(member.state())));
-        json.objects("lags", site.lags(), lag -> LagFormatter.fields(json, lag));
+        json.objects("lags", site.lags(), lag -> fields(json, lag));
+    }
+
+    static String seconds(Duration lag) {
+        return String.format(Locale.ROOT, "%.1fs", Math.ceilDiv(lag.toMillis(), 100) / 10.0);
+    }
+
+    /** Writes a group's lag as fields of the open object. An unknown lag has no {@code lag_ms}. */
+    static void fields(Json json, Standby.Lag lag) {
+        json.field("group", lag.group()).field("keyspace", lag.keyspace());
+        lag.behind().ifPresent(behind -> json.field("lag_ms", behind.toMillis()));
     }
 }
