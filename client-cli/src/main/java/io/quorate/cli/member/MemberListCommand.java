@@ -69,7 +69,10 @@ final class MemberListCommand extends Subcommand {
         Table table = table(best);
         // Unless asked for, omit the LIVENESS column when the output is not a terminal: scripts
         // expect the peer address in the last column.
-        if (!showsLiveness && !streams().outIsTerminal()) table.dropLastColumn();
+        if (showsLiveness || streams().outIsTerminal()) {
+            var cells = best.members().stream().map(Peer::liveness).map(Text::lowerCase).toList();
+            table.addColumn("LIVENESS", cells);
+        }
         table.print(streams());
         MemberWriteQuorumCommand.print(best.writeQuorum(), streams());
         String note = note(best);
@@ -87,8 +90,7 @@ final class MemberListCommand extends Subcommand {
                         "LAG",
                         "INCARNATION",
                         "ADDRESS",
-                        "PEER ADDRESS",
-                        "LIVENESS");
+                        "PEER ADDRESS");
         for (Peer peer : best.members()) {
             boolean leads = peer.id().equals(best.leader());
             boolean isWell = peer.connected() && peer.liveness() != Liveness.DEAD;
@@ -101,8 +103,7 @@ final class MemberListCommand extends Subcommand {
                     isLeader(best) ? Long.toString(lag(best, peer)) : "?",
                     incarnation(peer),
                     peer.clientAddress().isEmpty() ? "?" : peer.clientAddress(),
-                    peer.peerAddress(),
-                    Text.lowerCase(peer.liveness()));
+                    peer.peerAddress());
         }
         return table;
     }

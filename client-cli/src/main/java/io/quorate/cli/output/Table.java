@@ -25,7 +25,7 @@ public final class Table {
     private final List<Row> rows = new ArrayList<>();
 
     public Table(String... titles) {
-        rows.add(new Row(Tone.PLAIN, List.of(titles)));
+        row(Tone.PLAIN, titles);
     }
 
     /** Adds a row without colour. */
@@ -35,12 +35,13 @@ public final class Table {
 
     /** Adds a row. If it has fewer cells than columns, the last cell spans the rest. */
     public void row(Tone tone, String... cells) {
-        rows.add(new Row(tone, List.of(cells)));
+        rows.add(new Row(tone, new ArrayList<>(List.of(cells))));
     }
 
-    /** Removes the last column. Every row must have a cell in that column. */
-    public void dropLastColumn() {
-        rows.replaceAll(row -> new Row(row.tone(), row.cells().subList(0, row.cells().size() - 1)));
+    /** Appends a column, with one cell for each row. No row may span columns. */
+    public void addColumn(String title, List<String> cells) {
+        rows.getFirst().cells().add(title);
+        for (int i = 0; i < cells.size(); i++) rows.get(i + 1).cells().add(cells.get(i));
     }
 
     public void print(Streams streams) throws Streams.BrokenStream {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** One group, as the members that answer (at least one) see it. The map's keys are member ids. */
 public record GroupView(SortedMap<String, GroupStatus> byMember) {
@@ -80,18 +79,36 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
         return byMember.values().stream().mapToLong(this::lag).max().orElse(0);
     }
 
-    /** An empty table for listing groups: the standard columns, followed by {@code more}. */
-    static Table table(String... more) {
-        String[] titles = {
-            "GROUP", "KEYSPACE", "ENGINE", "LEADER", "TERM", "REVISION", "LAG", "STORE"
-        };
-        return new Table(joined(more, titles));
+    /** A table with a row for each group. */
+    static Table table(List<GroupView> groups) {
+        var table =
+                new Table(
+                        "GROUP",
+                        "KEYSPACE",
+                        "ENGINE",
+                        "LEADER",
+                        "TERM",
+                        "REVISION",
+                        "LAG",
+                        "STORE");
+        for (GroupView group : groups) {
+            GroupStatus best = group.best();
+            table.row(
+                    group.hasLeader() ? Table.Tone.PLAIN : Table.Tone.BAD,
+                    Integer.toString(best.number()),
+                    best.keyspace().isEmpty() ? "*" : best.keyspace(),
+                    best.engine(),
+                    group.hasLeader() ? best.leader() : "none",
+                    Long.toString(best.term()),
+                    Long.toString(best.revision()),
+                    Long.toString(group.lag()),
+                    TopView.size(best.storeBytes()));
+        }
+        return table;
     }
 
     public static void print(List<GroupView> groups, Streams streams) throws Streams.BrokenStream {
-        Table table = table();
-        groups.forEach(group -> group.row(table));
-        table.print(streams);
+        table(groups).print(streams);
         for (GroupView group : groups) {
             GroupStatus best = group.best();
             if (best.whyBehind().isEmpty()) continue;
@@ -99,26 +116,6 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
                     "Group %d does not have the cluster's members yet: it %s."
                             .formatted(best.number(), best.whyBehind()));
         }
-    }
-
-    void row(Table table, String... more) {
-        GroupStatus best = best();
-        table.row(
-                hasLeader() ? Table.Tone.PLAIN : Table.Tone.BAD,
-                joined(
-                        more,
-                        Integer.toString(best.number()),
-                        best.keyspace().isEmpty() ? "*" : best.keyspace(),
-                        best.engine(),
-                        hasLeader() ? best.leader() : "none",
-                        Long.toString(best.term()),
-                        Long.toString(best.revision()),
-                        Long.toString(lag()),
-                        TopView.size(best.storeBytes())));
-    }
-
-    private static String[] joined(String[] last, String... first) {
-        return Stream.concat(Stream.of(first), Stream.of(last)).toArray(String[]::new);
     }
 
     /** Adds the group's fields to the open JSON object. */

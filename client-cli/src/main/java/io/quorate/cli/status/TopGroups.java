@@ -45,8 +45,9 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
         double sum = groups.stream().mapToDouble(this::rate).sum();
         streams.line("");
         streams.line(groups.size() + " groups   " + TopView.decimal(sum) + " entries/s");
-        Table table = GroupView.table("ENTRIES/S");
-        outstanding().forEach(group -> group.row(table, TopView.decimal(rate(group))));
+        List<GroupView> shown = outstanding();
+        Table table = GroupView.table(shown);
+        table.addColumn("ENTRIES/S", shown.stream().map(this::rate).map(TopView::decimal).toList());
         table.print(streams);
     }
 
