@@ -126,7 +126,7 @@ public final class ImportCommand extends MoveCommand {
             long stored = isDry ? 0 : run.stats().count(KeyOutcome.STORED);
             return stopped(failure, stored, run.mayHaveStoredMore());
         }
-        if (wantsJson()) streams().line(json(run, warnings));
+        if (wantsJson()) printJson(json -> fields(json, run, warnings));
         else report(run, warnings);
         return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
@@ -180,13 +180,12 @@ public final class ImportCommand extends MoveCommand {
         }
     }
 
-    private String json(Import run, List<String> warnings) {
+    private void fields(Json json, Import run, List<String> warnings) {
         ImportStats stats = run.stats();
-        var json = new Json().object().field("dry_run", isDry);
+        json.field("dry_run", isDry);
         json.field("keys", stats.count(KeyOutcome.STORED)).field("bytes", stats.bytes());
         json.field("expired", stats.count(KeyOutcome.EXPIRED)).object("refused");
         stats.refusals().forEach(outcome -> json.field(outcome.name(), stats.count(outcome)));
-        json.end().field("warnings", warnings);
-        return rate(json, run.progress()).end().toString();
+        rate(json.end().field("warnings", warnings), run.progress());
     }
 }

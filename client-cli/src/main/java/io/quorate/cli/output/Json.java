@@ -79,16 +79,6 @@ public final class Json {
         return write(() -> generator.writeArrayFieldStart(name));
     }
 
-    /** Writes a string as an element of the open list. */
-    public Json value(String value) {
-        return write(() -> generator.writeString(value));
-    }
-
-    /** Writes a number as an element of the open list. */
-    public Json value(long value) {
-        return write(() -> generator.writeNumber(value));
-    }
-
     /** Ends the innermost object. Ending the root object releases Jackson's buffer for reuse. */
     public Json end() {
         write(generator::writeEndObject);
@@ -113,7 +103,13 @@ public final class Json {
 
     public Json field(String name, List<String> values) {
         list(name);
-        values.forEach(this::value);
+        values.forEach(value -> write(() -> generator.writeString(value)));
+        return endList();
+    }
+
+    public Json numbers(String name, List<Integer> values) {
+        list(name);
+        values.forEach(value -> write(() -> generator.writeNumber(value)));
         return endList();
     }
 

@@ -60,11 +60,8 @@ public final class TransactionsCommand extends CommandGroup {
 
         private static void fields(Json json, Transactions.Open txn) {
             json.field("id", txn.id()).field("stage", Text.lowerCase(txn.stage()));
-            json.field("age_ms", txn.age().toMillis()).list("groups");
-            txn.groups().forEach(json::value);
-            json.endList().list("waits_for");
-            txn.waitsFor().forEach(json::value);
-            json.endList();
+            json.field("age_ms", txn.age().toMillis());
+            json.numbers("groups", txn.groups()).numbers("waits_for", txn.waitsFor());
         }
 
         private static String numbers(List<Integer> groups) {

@@ -1,5 +1,7 @@
 package io.quorate.cli.verify;
 
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Text;
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Level;
@@ -54,12 +56,17 @@ record OperationStats(String kind, long ok, long fail, long unknown, Histogram l
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 
+    void fields(Json json) {
+        json.field("kind", kind).field("ok", ok).field("failed", fail).field("unknown", unknown);
+        json.object("milliseconds")
+                .field("p50", millisAt(50), 3)
+                .field("p99", millisAt(99), 3)
+                .field("max", millisAt(100), 3)
+                .end();
+    }
+
     private static String suffix(Level level) {
-        return switch (level) {
-            case LINEARIZABLE -> "";
-            case SESSION -> ", session";
-            case EVENTUAL -> ", eventual";
-        };
+        return level == Level.LINEARIZABLE ? "" : ", " + Text.lowerCase(level);
     }
 
     private static String verb(Invocation invocation) {

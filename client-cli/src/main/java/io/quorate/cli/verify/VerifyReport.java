@@ -99,21 +99,8 @@ record VerifyReport(
             run.readsByNode().forEach(json::field);
             json.end();
         }
-        json.list("operations");
-        for (OperationStats stats : OperationStats.of(history)) {
-            json.object()
-                    .field("kind", stats.kind())
-                    .field("ok", stats.ok())
-                    .field("failed", stats.fail())
-                    .field("unknown", stats.unknown())
-                    .object("milliseconds")
-                    .field("p50", stats.millisAt(50), 3)
-                    .field("p99", stats.millisAt(99), 3)
-                    .field("max", stats.millisAt(100), 3)
-                    .end()
-                    .end();
-        }
-        verdicts().checks(json.endList());
+        json.objects("operations", OperationStats.of(history), stats -> stats.fields(json));
+        verdicts().checks(json);
         round.ifPresent(last -> json.field("round", last.number()));
         round.ifPresent(last -> json.field("earlier_operations", last.earlierOperations()));
         keyspace.ifPresent(name -> json.field("keyspace", name));
