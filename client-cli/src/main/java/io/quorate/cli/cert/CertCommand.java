@@ -54,7 +54,7 @@ public final class CertCommand extends CommandGroup {
             directory.checkHasNoAuthority();
             for (Subject subject : subjects)
                 directory.checkLacks(subject, "choose another directory");
-            directory.writeAuthority(CertificateAuthority.selfSigned(cluster().orElse(CLUSTER)));
+            directory.writeAuthority(CertificateAuthority.selfSigned(cluster.orElse(CLUSTER)));
         }
     }
 

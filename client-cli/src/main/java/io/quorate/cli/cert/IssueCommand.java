@@ -37,7 +37,7 @@ abstract class IssueCommand extends KvctlCommand {
             names = "--cluster-name",
             paramLabel = "NAME",
             description = "As kvd's --cluster-name. Default: that of the CA, or " + CLUSTER)
-    private Optional<String> cluster;
+    Optional<String> cluster;
 
     @Option(
             names = "--days",
@@ -51,10 +51,6 @@ abstract class IssueCommand extends KvctlCommand {
     /** Checks that no file is replaced by mistake, and creates the CA if the command needs to. */
     abstract void prepare(CertificateDirectory directory, List<Subject> subjects)
             throws IOException, GeneralSecurityException;
-
-    final Optional<String> cluster() {
-        return cluster;
-    }
 
     @Override
     public final Set<SharedOption> uses() {

@@ -17,6 +17,7 @@ import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Mixin;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -79,23 +80,9 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
                             + " --max-staleness");
         }
         Session open = orUsageError(() -> session.open(client));
-        int code;
-        try {
-            code = run(open);
-        } catch (KvException | IOException failed) {
-            saveSession(open, failed);
-            throw failed;
-        }
-        session.save(open);
-        return code;
-    }
-
-    /** Saves the session after a command failed. A save error must not hide that failure. */
-    private void saveSession(Session open, Exception failed) {
-        try {
-            session.save(open);
-        } catch (IOException notKept) {
-            failed.addSuppressed(notKept);
+        // The session is saved after a failure too. A save error does not hide that failure.
+        try (Closeable _ = () -> session.save(open)) {
+            return run(open);
         }
     }
 

@@ -105,12 +105,7 @@ public final class DigestCommand extends KeyspaceScopedCommand {
     }
 
     private static String word(State state) {
-        return switch (state) {
-            case TOLD -> "told";
-            case DAMAGED -> "damaged";
-            case SILENT -> "silent";
-            case OTHER -> "?";
-        };
+        return state == State.OTHER ? "?" : Text.lowerCase(state);
     }
 
     private static String sentence(DigestComparison all) {

@@ -12,10 +12,9 @@ import io.quorate.client.core.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -73,8 +72,7 @@ final class Rewind {
     private final Span span;
     private final boolean isDry;
     private final BiConsumer<Action, Bytes> listener;
-    private final Map<Action, Long> counts = new EnumMap<>(Action.class);
-    private final AtomicLong progress = new AtomicLong();
+    private final Map<Action, Long> counts = new ConcurrentHashMap<>();
     private boolean mayHaveChangedMore;
 
     Rewind(KvClient client, Span span, boolean isDry, BiConsumer<Action, Bytes> listener) {
@@ -105,7 +103,7 @@ final class Rewind {
     }
 
     long progress() {
-        return progress.get();
+        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Whether a run that has failed may have written something. */
@@ -165,7 +163,6 @@ final class Rewind {
 
     private void done(Action action, Bytes key) {
         counts.merge(action, 1L, Long::sum);
-        progress.incrementAndGet();
         listener.accept(action, key);
     }
 }
