@@ -11,9 +11,16 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** A change of members or voters, which the leader checks for its effect on every keyspace. */
 abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
+
+    /** A change: its {@link #summary}, how to ask for it, and how to check it in a dry run. */
+    record Change(
+            String summary,
+            Function<ClusterChanges, CompletableFuture<ChangeResult>> request,
+            Function<ClusterChecks, CompletableFuture<CheckResult>> check) {}
 
     @Option(
             names = "--dry-run",
@@ -27,20 +34,23 @@ abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
             description = "Make the change even if it stops a keyspace outside group 1.")
     private boolean forces;
 
-    abstract CompletableFuture<ChangeResult> change(ClusterChanges changes);
+    abstract Change change();
 
-    abstract CompletableFuture<CheckResult> check(ClusterChecks checks);
+    @Override
+    final String summary() {
+        return change().summary();
+    }
 
     @Override
     final CompletableFuture<ChangeResult> request(KvClient client) {
-        return change(forces ? client.cluster().forced() : client.cluster());
+        return change().request().apply(forces ? client.cluster().forced() : client.cluster());
     }
 
     @Override
     protected final int run(KvClient client) throws IOException {
         if (!isDryRun) return super.run(client);
         rejectOptions("in a dry run", "--wait", "--force");
-        CheckResult result = Futures.await(check(client.cluster().checks()));
+        CheckResult result = Futures.await(change().check().apply(client.cluster().checks()));
         String verdict =
                 result.safe() ? "The change is safe." : "The leader would refuse the change.";
         return new CheckReport(result, result.safe())

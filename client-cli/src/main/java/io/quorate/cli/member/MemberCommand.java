@@ -2,9 +2,6 @@ package io.quorate.cli.member;
 
 import io.quorate.cli.base.CommandGroup;
 import io.quorate.client.ChangeResult;
-import io.quorate.client.CheckResult;
-import io.quorate.client.ClusterChanges;
-import io.quorate.client.ClusterChecks;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
@@ -75,20 +72,12 @@ public final class MemberCommand extends CommandGroup {
         private boolean learner;
 
         @Override
-        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
-            Map<String, String> addresses = addresses(members);
-            return learner ? changes.addLearners(addresses) : changes.addVoters(addresses);
-        }
-
-        @Override
-        CompletableFuture<CheckResult> check(ClusterChecks checks) {
-            Map<String, String> addresses = addresses(members);
-            return learner ? checks.addLearners(addresses) : checks.addVoters(addresses);
-        }
-
-        @Override
-        String summary() {
-            return "added " + String.join(", ", addresses(members).keySet());
+        Change change() {
+            Map<String, String> added = addresses(members);
+            return new Change(
+                    "added " + String.join(", ", added.keySet()),
+                    changes -> learner ? changes.addLearners(added) : changes.addVoters(added),
+                    checks -> learner ? checks.addLearners(added) : checks.addVoters(added));
         }
 
         @Override
@@ -117,18 +106,11 @@ public final class MemberCommand extends CommandGroup {
         private List<String> names;
 
         @Override
-        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
-            return changes.remove(names);
-        }
-
-        @Override
-        CompletableFuture<CheckResult> check(ClusterChecks checks) {
-            return checks.remove(names);
-        }
-
-        @Override
-        String summary() {
-            return "removed " + String.join(", ", names);
+        Change change() {
+            return new Change(
+                    "removed " + String.join(", ", names),
+                    changes -> changes.remove(names),
+                    checks -> checks.remove(names));
         }
     }
 
@@ -167,18 +149,12 @@ public final class MemberCommand extends CommandGroup {
         }
 
         @Override
-        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
-            return changes.replace(name, newMember().getKey(), newMember().getValue());
-        }
-
-        @Override
-        CompletableFuture<CheckResult> check(ClusterChecks checks) {
-            return checks.replace(name, newMember().getKey(), newMember().getValue());
-        }
-
-        @Override
-        String summary() {
-            return "replaced " + name + " by " + newMember().getKey();
+        Change change() {
+            Map.Entry<String, String> added = newMember();
+            return new Change(
+                    "replaced " + name + " by " + added.getKey(),
+                    changes -> changes.replace(name, added.getKey(), added.getValue()),
+                    checks -> checks.replace(name, added.getKey(), added.getValue()));
         }
 
         @Override
@@ -200,18 +176,11 @@ public final class MemberCommand extends CommandGroup {
         private List<String> names;
 
         @Override
-        CompletableFuture<ChangeResult> change(ClusterChanges changes) {
-            return changes.promote(names);
-        }
-
-        @Override
-        CompletableFuture<CheckResult> check(ClusterChecks checks) {
-            return checks.promote(names);
-        }
-
-        @Override
-        String summary() {
-            return "promoted " + String.join(", ", names);
+        Change change() {
+            return new Change(
+                    "promoted " + String.join(", ", names),
+                    changes -> changes.promote(names),
+                    checks -> checks.promote(names));
         }
     }
 
@@ -236,8 +205,7 @@ public final class MemberCommand extends CommandGroup {
                 paramLabel = "NAME=HOST:PORT",
                 description =
                         "The id of a member, and the address at which the other members reach"
-                                + " it from"
-                                + " now on.")
+                                + " it from now on.")
         private List<String> members;
 
         @Override
