@@ -2,7 +2,7 @@ package io.quorate.adapter.http;
 
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
-import io.quorate.adapter.http.AccessRefusal.Kind;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.adapter.http.Authority.Permission;
 
 import org.slf4j.Logger;
@@ -52,7 +52,8 @@ record AccessCheck(Authority authority, Executor thread) {
     /** Authorizes a console request. Requires sign-in, even if anonymous users have the right. */
     CompletionStage<String> admit(Visitor visitor, Permission permission, String path) {
         if (visitor.isOverheard()) return overheard();
-        if (visitor.secret().isEmpty()) return refused(Kind.UNAUTHENTICATED, "sign in first");
+        if (visitor.secret().isEmpty())
+            return refused(HttpResponseStatus.UNAUTHORIZED, "sign in first");
         return onThread(authority.admit(visitor, permission, path));
     }
 
@@ -95,11 +96,11 @@ record AccessCheck(Authority authority, Executor thread) {
 
     private static CompletionStage<String> overheard() {
         return refused(
-                Kind.DENIED,
+                HttpResponseStatus.FORBIDDEN,
                 "passwords, tokens and API keys are taken only over https, or from loopback");
     }
 
-    private static CompletionStage<String> refused(Kind kind, String why) {
-        return CompletableFuture.failedStage(new AccessRefusal(kind, why));
+    private static CompletionStage<String> refused(HttpResponseStatus status, String why) {
+        return CompletableFuture.failedStage(new AccessRefusal(status, why));
     }
 }

@@ -9,19 +9,11 @@ public final class AccessRefusal extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    public enum Kind {
-        UNAUTHENTICATED,
-        DENIED,
-        THROTTLED,
-        /** The node cannot check credentials or permissions right now. */
-        UNAVAILABLE
-    }
+    private final int status;
 
-    private final Kind kind;
-
-    public AccessRefusal(Kind kind, String why) {
+    public AccessRefusal(HttpResponseStatus status, String why) {
         super(why, null, false, false);
-        this.kind = kind;
+        this.status = status.code();
     }
 
     /** The cause of a future's failure, without the wrapper that dependent stages add. */
@@ -31,13 +23,6 @@ public final class AccessRefusal extends RuntimeException {
     }
 
     HttpReply reply() {
-        HttpResponseStatus status =
-                switch (kind) {
-                    case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
-                    case DENIED -> HttpResponseStatus.FORBIDDEN;
-                    case THROTTLED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-                    case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-                };
-        return HttpReply.plain(status, getMessage());
+        return HttpReply.plain(HttpResponseStatus.valueOf(status), getMessage());
     }
 }

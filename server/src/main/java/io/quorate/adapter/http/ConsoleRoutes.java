@@ -1,15 +1,21 @@
 package io.quorate.adapter.http;
 
 import static io.netty.handler.codec.http.HttpResponseStatus.BAD_REQUEST;
+import static io.netty.handler.codec.http.HttpResponseStatus.CONFLICT;
 import static io.netty.handler.codec.http.HttpResponseStatus.FORBIDDEN;
+import static io.netty.handler.codec.http.HttpResponseStatus.GATEWAY_TIMEOUT;
 import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
 import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE;
 import static io.quorate.adapter.http.HttpReply.plain;
 import static io.quorate.adapter.http.HttpReply.unavailable;
 
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.adapter.http.Authority.Permission;
+import io.quorate.adapter.http.Console.Change;
+import io.quorate.adapter.http.Console.Outcome;
 import io.quorate.adapter.http.Console.Query;
 import io.quorate.adapter.http.HttpRouter.Request;
 import io.quorate.replica.api.ReplicaInput.ReadLevel;
@@ -19,19 +25,29 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Serves the console's page, its files and its data. */
+/** Serves the console: its page and files, its data, its sign-in, and its puts and deletes. */
 record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
 
     static final String STREAM = "/console/events";
 
     static final HttpReply TOO_MANY_STREAMS = unavailable("too many pages watch this node already");
-    static final HttpReply BAD_KEY = plain(BAD_REQUEST, "the key is not in base64url");
+    private static final HttpReply BAD_KEY = plain(BAD_REQUEST, "the key is not in base64url");
 
     private static final String SIGN_IN = "/console/sign-in";
+    private static final String PUT = "/console/put";
+    private static final String DELETE = "/console/delete";
+
+    /**
+     * The content type that a change must have, against CSRF: HTML forms cannot send it, so another
+     * site needs a CORS preflight, which this server refuses.
+     */
+    private static final String CONTENT_TYPE = "application/octet-stream";
+
     private static final String STYLE = "text/css; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
@@ -68,8 +84,7 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
     CompletionStage<HttpReply> route(Request request) {
         String path = request.path();
         if (path.equals(SIGN_IN)) return signIn(request);
-        if (ConsoleChanges.isChange(request))
-            return new ConsoleChanges(console, hosts, access).route(request);
+        if (isChange(request)) return admitChange(request);
         if (!request.isRead()) return HttpReply.ONLY_READS.now();
         boolean isFile = FILES.containsKey(path);
         if (isFile ? !hosts.mayOpen(request.caller()) : !hosts.mayRead(request.caller())) {
@@ -144,11 +159,77 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
         return unavailable(String.valueOf(cause.getMessage()));
     }
 
-    static byte[] bytes(Map<String, List<String>> query, String name) {
+    static boolean isChange(Request request) {
+        return request.path().equals(PUT) || request.path().equals(DELETE);
+    }
+
+    /**
+     * Handles a put or a delete, if {@code --console-writes} allows them. A change is a POST
+     * request whose URL names the key, and whose body is the value.
+     */
+    private CompletionStage<HttpReply> admitChange(Request request) {
+        if (!request.method().equals(HttpMethod.POST)) return HttpReply.ONLY_POST.now();
+        if (!hosts.mayChange(request.caller()))
+            return plain(FORBIDDEN, "only the console's own page changes keys").now();
+        return access.console(
+                request.visitor(),
+                Permission.SIGNED_IN,
+                request.path(),
+                (_, visitor) -> change(visitor, request));
+    }
+
+    private CompletionStage<HttpReply> change(Optional<Visitor> visitor, Request request) {
+        if (!console.allowsChanges()) {
+            String why =
+                    "this node does not take changes here: it runs without --console-writes on";
+            return plain(FORBIDDEN, why).now();
+        }
+        if (!mediaType(request.contentType()).equals(CONTENT_TYPE)) {
+            String why = "send the value with the content type " + CONTENT_TYPE;
+            return plain(UNSUPPORTED_MEDIA_TYPE, why).now();
+        }
+        try {
+            return console.change(visitor, parseChange(request)).thenApply(ConsoleRoutes::reply);
+        } catch (IllegalArgumentException malformed) {
+            return BAD_KEY.now();
+        }
+    }
+
+    private static Change parseChange(Request request) {
+        var query = new QueryStringDecoder(request.uri()).parameters();
+        String keyspace = first(query, "keyspace");
+        byte[] key = bytes(query, "key");
+        return request.path().equals(PUT)
+                ? new Change.Put(keyspace, key, request.body())
+                : new Change.Delete(keyspace, key);
+    }
+
+    private static String mediaType(String contentType) {
+        return contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+    }
+
+    static HttpReply reply(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Done(long revision) -> reply(OK, json("done").field("revision", revision));
+            case Outcome.NotDone(String why) -> reply(CONFLICT, json("not done").field("why", why));
+            case Outcome.Unknown(String why) ->
+                    reply(GATEWAY_TIMEOUT, json("unknown").field("why", why));
+        };
+    }
+
+    private static HttpReply reply(HttpResponseStatus status, JsonText json) {
+        return HttpReply.json(status, json.end().toString());
+    }
+
+    private static JsonText json(String outcome) {
+        return new JsonText().object().field("outcome", outcome);
+    }
+
+    private static byte[] bytes(Map<String, List<String>> query, String name) {
         return Base64.getUrlDecoder().decode(first(query, name));
     }
 
-    static String first(Map<String, List<String>> query, String name) {
+    private static String first(Map<String, List<String>> query, String name) {
         return query.getOrDefault(name, List.of("")).getFirst();
     }
 }

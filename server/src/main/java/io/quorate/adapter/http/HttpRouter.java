@@ -165,8 +165,8 @@ final class HttpRouter {
 
     /** The response to a request that timed out. A console write gets the outcome "unknown". */
     static HttpReply timeoutReply(Request request) {
-        return ConsoleChanges.isChange(request)
-                ? ConsoleChanges.reply(new Console.Outcome.Unknown("no answer in time"))
+        return ConsoleRoutes.isChange(request)
+                ? ConsoleRoutes.reply(new Console.Outcome.Unknown("no answer in time"))
                 : unavailable("no answer in time");
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.boot.console;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.adapter.http.AccessRefusal;
 import io.quorate.adapter.http.Authority;
 import io.quorate.adapter.http.Visitor;
@@ -60,13 +61,13 @@ public record ConsoleAuthority(
     }
 
     private static AccessRefusal refusal(CallFailedException failed) {
-        AccessRefusal.Kind kind =
+        HttpResponseStatus status =
                 switch (failed.kind()) {
-                    case UNAUTHENTICATED -> AccessRefusal.Kind.UNAUTHENTICATED;
-                    case DENIED -> AccessRefusal.Kind.DENIED;
-                    case OVERLOADED -> AccessRefusal.Kind.THROTTLED;
-                    case OTHER -> AccessRefusal.Kind.UNAVAILABLE;
+                    case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+                    case DENIED -> HttpResponseStatus.FORBIDDEN;
+                    case OVERLOADED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+                    case OTHER -> HttpResponseStatus.SERVICE_UNAVAILABLE;
                 };
-        return new AccessRefusal(kind, failed.getMessage());
+        return new AccessRefusal(status, failed.getMessage());
     }
 }
