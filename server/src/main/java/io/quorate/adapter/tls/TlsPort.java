@@ -2,10 +2,12 @@ package io.quorate.adapter.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.quorate.adapter.tls.TrustedCas.Usage;
@@ -30,6 +32,15 @@ public final class TlsPort {
             \r
             this port takes %s TLS
             """;
+
+    /** The content type of a record that begins a handshake (RFC 8446, section 5.1). */
+    private static final byte TLS_HANDSHAKE = 22;
+
+    /**
+     * The bytes "PR", which begin HTTP/2's preface (RFC 9113, section 3.4). The only HTTP/1.1
+     * requests that begin with "PR" are those of WebDAV, such as PROPFIND.
+     */
+    private static final short HTTP_2_PREFACE = ('P' << 8) | 'R';
 
     private final Port port;
     private final TlsMode mode;
@@ -75,10 +86,14 @@ public final class TlsPort {
         return pending.evictOldest();
     }
 
-    /** Admits or refuses one incoming connection. */
-    private final class Admission extends ProtocolDetector {
+    /**
+     * Admits or refuses one incoming connection. Tells TLS, HTTP/2 and HTTP/1.1 apart by the first
+     * two bytes, and then removes itself from the pipeline.
+     */
+    private final class Admission extends ByteToMessageDecoder {
 
         private final PendingHandshakes.Entry entry;
+        private boolean isRefused;
 
         /** Whether the client offered both HTTP/1.1 and HTTP/2. Set by the handshake thread. */
         private volatile boolean offersBoth;
@@ -87,12 +102,28 @@ public final class TlsPort {
             this.entry = entry;
         }
 
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            if (!isRefused) {
+                if (in.readableBytes() < Short.BYTES) return;
+                isRefused = !route(context, in);
+            }
+            if (isRefused) in.skipBytes(in.readableBytes());
+            else context.pipeline().remove(this);
+        }
+
+        /** Returns false if the connection is refused. */
+        private boolean route(ChannelHandlerContext context, ByteBuf in) {
+            if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE) return tls(context);
+            boolean isHttp2 = in.getShort(in.readerIndex()) == HTTP_2_PREFACE;
+            return plain(context, isHttp2 ? Protocol.HTTP_2 : Protocol.HTTP_1);
+        }
+
         /**
          * Refuses plain text if the port is set to TLS only. The HTTP port still accepts it,
          * because health probes use it.
          */
-        @Override
-        boolean plain(ChannelHandlerContext context, Protocol protocol) {
+        private boolean plain(ChannelHandlerContext context, Protocol protocol) {
             if (mode != TlsMode.ONLY || port == Port.HTTP) {
                 entry.finish();
                 context.fireUserEventTriggered(Negotiated.plain(protocol));
@@ -109,8 +140,7 @@ public final class TlsPort {
                     .addListener(ChannelFutureListener.CLOSE);
         }
 
-        @Override
-        boolean tls(ChannelHandlerContext context) {
+        private boolean tls(ChannelHandlerContext context) {
             if (handshaker.isEmpty()) {
                 String why = "it speaks TLS, and " + port.flag() + " is off";
                 failures.add(HandshakeFailure.TLS_OFF, context.channel(), why);
