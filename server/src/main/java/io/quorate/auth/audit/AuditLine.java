@@ -1,5 +1,12 @@
 package io.quorate.auth.audit;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -12,7 +19,15 @@ public final class AuditLine {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
-    private final List<JsonFields.Content> fields = new ArrayList<>();
+    /** Writes pure ASCII, so that no parser takes a character for a line break. */
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+    interface Fields {
+        void writeTo(JsonGenerator json) throws IOException;
+    }
+
+    private final List<Fields> fields = new ArrayList<>();
 
     public AuditLine() {
         text("time", TIME.format(Instant.now()));
@@ -29,18 +44,30 @@ public final class AuditLine {
         return this;
     }
 
-    /** Adds the keyspace, keys or other objects that a request names. */
-    AuditLine subject(RequestSubject subject) {
-        if (!subject.fields().isEmpty()) fields.add(json -> json.writeRaw("," + subject.fields()));
+    /** Adds what a request names, as {@link SubjectWriter#subjectOf} has encoded it. */
+    AuditLine subject(String subject) {
+        if (!subject.isEmpty()) fields.add(json -> json.writeRaw("," + subject));
         return this;
     }
 
     String json() {
-        return "{"
-                + JsonFields.of(
-                        json -> {
-                            for (JsonFields.Content field : fields) field.writeTo(json);
-                        })
-                + "}";
+        Fields all =
+                json -> {
+                    for (Fields field : fields) field.writeTo(json);
+                };
+        return "{" + encode(all) + "}";
+    }
+
+    /** Writes JSON fields without the enclosing braces, so they can be joined with other fields. */
+    static String encode(Fields content) {
+        var text = new StringWriter(128);
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            json.writeStartObject();
+            content.writeTo(json);
+            json.writeEndObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return text.getBuffer().substring(1, text.getBuffer().length() - 1);
     }
 }

@@ -42,10 +42,10 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The outcome if the client left before the result was known. A write may still be applied. */
     private static final String CANCELLED = "CANCELLED";
 
-    private record Operation(String call, RequestSubject subject) {
+    private record Operation(String call, String subject) {
 
         int heapBytes() {
-            return 96 + subject.fields().length();
+            return 96 + subject.length();
         }
     }
 
@@ -62,7 +62,9 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      */
     private int untracked;
 
-    private RequestSubject subject = RequestSubject.NONE;
+    /** What the call's request names; empty until a request is read. */
+    private String subject = "";
+
     private boolean hasLine;
     private boolean isEnded;
     private volatile boolean hasResponded;
@@ -105,7 +107,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         origin.requested(request);
         if (request instanceof PipelineRequest batch)
             batch.getOperationsList().forEach(this::await);
-        else if (!hasLine && subject.fields().isEmpty()) subject = RequestSubject.of(request);
+        else if (!hasLine && subject.isEmpty()) subject = SubjectWriter.subjectOf(request);
     }
 
     private void await(PipelineOperation sent) {
@@ -121,11 +123,11 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private Operation operation(PipelineOperation sent) {
         return switch (sent.getOperationCase()) {
-            case PUT -> new Operation("Kv.Put", RequestSubject.of(sent.getPut()));
-            case DELETE -> new Operation("Kv.Delete", RequestSubject.of(sent.getDelete()));
-            case TXN -> new Operation("Kv.Txn", RequestSubject.of(sent.getTxn()));
-            case GET -> new Operation("Kv.Get", RequestSubject.of(sent.getGet()));
-            case OPERATION_NOT_SET -> new Operation(name, RequestSubject.NONE);
+            case PUT -> new Operation("Kv.Put", SubjectWriter.subjectOf(sent.getPut()));
+            case DELETE -> new Operation("Kv.Delete", SubjectWriter.subjectOf(sent.getDelete()));
+            case TXN -> new Operation("Kv.Txn", SubjectWriter.subjectOf(sent.getTxn()));
+            case GET -> new Operation("Kv.Get", SubjectWriter.subjectOf(sent.getGet()));
+            case OPERATION_NOT_SET -> new Operation(name, "");
         };
     }
 
@@ -173,7 +175,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         untracked = 0;
     }
 
-    private void write(String call, RequestSubject named, String outcome) {
+    private void write(String call, String named, String outcome) {
         hasLine = true;
         AuditLine line = origin.addTo(new AuditLine());
         log.file().add(line.text("call", call).subject(named).text("outcome", outcome));

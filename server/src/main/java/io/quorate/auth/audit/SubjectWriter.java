@@ -71,11 +71,18 @@ final class SubjectWriter {
     private final JsonGenerator json;
     private int bytesLeft = BYTES_MAX;
 
-    SubjectWriter(JsonGenerator json) {
+    private SubjectWriter(JsonGenerator json) {
         this.json = json;
     }
 
-    void write(Object request) throws IOException {
+    /**
+     * What a request names, as JSON fields without braces. It holds nothing else of the request.
+     */
+    static String subjectOf(Object request) {
+        return AuditLine.encode(json -> new SubjectWriter(json).write(request));
+    }
+
+    private void write(Object request) throws IOException {
         switch (request) {
             case RangeRequest range -> range(range.getContext(), range.getStart(), range.getEnd());
             case TxnRequest txn -> {

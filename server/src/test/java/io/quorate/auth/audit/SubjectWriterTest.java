@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 import java.util.Collections;
 import java.util.List;
 
-final class RequestSubjectTest {
+final class SubjectWriterTest {
 
     private static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
     private static void assertSubject(String expected, Message.Builder request) {
-        assertEquals(expected.replace('\'', '"'), RequestSubject.of(request.build()).fields());
+        assertEquals(expected.replace('\'', '"'), SubjectWriter.subjectOf(request.build()));
     }
 
     @Test
@@ -93,7 +93,7 @@ final class RequestSubjectTest {
                 List.<Message.Builder>of(
                         TxnRequest.newBuilder().setTxn(many),
                         GetRequest.newBuilder().setKey(bytes("k".repeat(1 << 20))))) {
-            String fields = RequestSubject.of(request.build()).fields();
+            String fields = SubjectWriter.subjectOf(request.build());
             assertTrue(fields.length() < 33 << 10 && fields.endsWith(",\"truncated\":true"));
         }
     }
