@@ -13,24 +13,11 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** A directory with one subdirectory for each copy of the state. Not thread-safe. */
-public final class FileStateDisk implements StateDisk {
-
-    private final Path path;
-    private final FileDisk root;
-
-    private FileStateDisk(Path path, FileDisk root) {
-        this.path = path;
-        this.root = root;
-    }
+public record FileStateDisk(Path path, Disk root) implements StateDisk {
 
     /** Opens a directory, and durably creates it if it is missing. */
     public static FileStateDisk open(Path directory) throws IOException {
         return new FileStateDisk(directory.toAbsolutePath().normalize(), FileDisk.open(directory));
-    }
-
-    @Override
-    public Disk root() {
-        return root;
     }
 
     @Override

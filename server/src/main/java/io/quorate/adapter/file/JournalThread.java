@@ -150,14 +150,7 @@ public final class JournalThread implements AutoCloseable {
     public void close() throws IOException {
         isClosed = true;
         wake();
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
+        boolean interrupted = PreallocatorThread.awaitEnd(thread);
         preallocator.close();
         preallocator.take().ifPresent(journal::offer);
         journal.close();

@@ -128,6 +128,11 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
     public void close() {
         isClosed = true;
         LockSupport.unpark(thread);
+        if (awaitEnd(thread)) Thread.currentThread().interrupt();
+    }
+
+    /** Waits for a thread to end, despite interrupts. Returns whether it has consumed any. */
+    static boolean awaitEnd(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {
@@ -136,6 +141,6 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
                 interrupted = true;
             }
         }
-        if (interrupted) Thread.currentThread().interrupt();
+        return interrupted;
     }
 }
