@@ -11,8 +11,7 @@ import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
 import io.quorate.peer.PeerListener;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -62,16 +61,10 @@ final class MetricsWiring {
                         () -> audit.map(AuditFile::lost).orElse(0L));
     }
 
+    /** The free and total bytes are 0 if the file system does not report them. */
     static DiskSample disk(JournalStats journal, Path dataDir) {
-        long free = 0;
-        long size = 0;
-        try {
-            var files = Files.getFileStore(dataDir);
-            free = files.getUsableSpace();
-            size = files.getTotalSpace();
-        } catch (IOException unknown) {
-            // The file system's size is unknown, so report both free and total bytes as 0.
-        }
-        return new DiskSample(journal.firstIndex(), journal.bytes(), free, size);
+        File disk = dataDir.toFile();
+        return new DiskSample(
+                journal.firstIndex(), journal.bytes(), disk.getUsableSpace(), disk.getTotalSpace());
     }
 }

@@ -36,8 +36,8 @@ public final class CallMetrics {
 
     private record Pipelined(Counter operations, Timer duration) {
 
-        LoadStats.Kind kind() {
-            return LoadStats.Kind.of((long) operations.count(), duration);
+        LoadStats load() {
+            return LoadStats.of((long) operations.count(), duration);
         }
 
         void record(int count, long nanos) {
@@ -59,17 +59,17 @@ public final class CallMetrics {
     }
 
     /** The number of reads since the node started, and how long they took. */
-    LoadStats.Kind reads() {
-        return reads.kind().plus(single("Get"));
+    public LoadStats reads() {
+        return reads.load().plus(single("Get"));
     }
 
-    LoadStats.Kind writes() {
-        return writes.kind().plus(single("Put")).plus(single("Delete"));
+    public LoadStats writes() {
+        return writes.load().plus(single("Put")).plus(single("Delete"));
     }
 
-    private LoadStats.Kind single(String method) {
+    private LoadStats single(String method) {
         Timer timer = durations.get(new Method("quorate.v1.Kv", method));
-        return timer == null ? LoadStats.Kind.NONE : LoadStats.Kind.of(timer.count(), timer);
+        return timer == null ? LoadStats.NONE : LoadStats.of(timer.count(), timer);
     }
 
     public void handled(String service, String method, String code) {

@@ -55,8 +55,8 @@ public final class DiskMetrics {
         return (long) walBytes.count();
     }
 
-    LoadStats.Kind syncs() {
-        return LoadStats.Kind.of(walFsync.count(), walFsync);
+    public LoadStats syncs() {
+        return LoadStats.of(walFsync.count(), walFsync);
     }
 
     /** The disk has no free space for the journal. */

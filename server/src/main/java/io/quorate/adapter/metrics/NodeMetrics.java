@@ -197,11 +197,6 @@ public final class NodeMetrics implements AutoCloseable {
         count(CountedEvent.SNAPSHOT_BYTE_RECEIVED, bytes);
     }
 
-    /** The counts and durations of reads, writes and fsyncs since the node started. */
-    public LoadStats load() {
-        return new LoadStats(calls.reads(), calls.writes(), disk.syncs());
-    }
-
     public PeerMetrics peers() {
         return peers;
     }

@@ -122,10 +122,9 @@ public final class ClusterConsole implements Console {
         json.list("plainText");
         plainTextPorts.forEach(port -> json.element(port.word()));
         json.endList();
-        LoadStats load = metrics.load();
-        kind(json.object("load").object("reads"), load.reads());
-        kind(json.object("writes"), load.writes());
-        kind(json.object("syncs"), load.syncs()).end();
+        load(json.object("load").object("reads"), metrics.calls().reads());
+        load(json.object("writes"), metrics.calls().writes());
+        load(json.object("syncs"), metrics.disk().syncs()).end();
         NodeStats now = nodeStats.get();
         new NodeStatsJson(self, json).write(now);
         json.list("members");
@@ -146,10 +145,10 @@ public final class ClusterConsole implements Console {
         return json.end().toString();
     }
 
-    private static JsonText kind(JsonText json, LoadStats.Kind kind) {
-        return json.field("count", kind.count())
-                .field("answers", kind.responses())
-                .field("seconds", kind.seconds())
+    private static JsonText load(JsonText json, LoadStats load) {
+        return json.field("count", load.count())
+                .field("answers", load.responses())
+                .field("seconds", load.seconds())
                 .end();
     }
 
