@@ -1,7 +1,6 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.loop.LoopValue;
-import io.quorate.adapter.loop.WatchReadPool;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.GroupSample;
 import io.quorate.api.grpc.JournalStats;
@@ -22,6 +21,7 @@ import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.node.CatchUpCheck;
@@ -31,12 +31,16 @@ import io.quorate.replica.node.StartupGate.Progress;
 import io.quorate.replica.storage.StateWorker;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
+import io.quorate.replica.watch.WatchPageTask;
+import io.quorate.replica.watch.WatchPorts;
+import io.quorate.replica.watch.WatchSignal;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Connects the replica of one consensus group to the node. */
@@ -63,7 +67,7 @@ final class HostedGroup extends HostedReplica {
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
 
-        var watchReads = new WatchReadPool(node.threads().pool(), mailbox, node.fatal());
+        var watchReads = new WatchReads(node.threads().pool(), mailbox);
         var watches = new WatchHub(state, watchReads, WatchLimits.defaults(), shares.watches());
         this.digests = new DigestMetrics(node.metrics());
         var events =
@@ -86,7 +90,7 @@ final class HostedGroup extends HostedReplica {
                 new LoopValue<>(node.threads().eventLoop(), () -> state.keyspaces().bytes());
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
         var snapshots = new StateThreadSnapshots(states);
-        Supplier<JournalStats> disk = () -> node.threads().diskStats().of(id);
+        Supplier<JournalStats> disk = () -> node.threads().journalWiring().stats(id);
         this.served =
                 new ServedGroup(id, kind, engine.view(), mailbox, state, watches, snapshots, disk);
     }
@@ -98,7 +102,7 @@ final class HostedGroup extends HostedReplica {
 
     /** The size of the files that hold old revisions. Any thread may call this. */
     long historyBytes() {
-        return storeStats().map(stats -> stats.historyBytes(liveBytes.get())).orElse(0L);
+        return stores.stats().map(stats -> stats.historyBytes(liveBytes.get())).orElse(0L);
     }
 
     /** The replica's sample for the metrics and the console. Call only on the event loop. */
@@ -144,7 +148,7 @@ final class HostedGroup extends HostedReplica {
         shares.release();
         node.network().standby().driver().unregister(id);
         node.peers().removeGroup(id);
-        node.threads().diskStats().remove(id);
+        node.threads().journalWiring().removeStats(id);
     }
 
     @Override
@@ -178,5 +182,21 @@ final class HostedGroup extends HostedReplica {
                 };
         node.loop().run(begin);
         return finished;
+    }
+
+    /**
+     * Reads past changes for watches on the {@link ReadPool}, which stops the node if one fails.
+     */
+    private record WatchReads(Executor pool, ReplicaMailbox mailbox) implements WatchPorts {
+
+        @Override
+        public void read(WatchPageTask work) {
+            pool.execute(() -> mailbox.post(new ReplicaInput.FromWatch(work.read())));
+        }
+
+        @Override
+        public void requestTurn() {
+            mailbox.post(new ReplicaInput.FromWatch(new WatchSignal.Resume()));
+        }
     }
 }

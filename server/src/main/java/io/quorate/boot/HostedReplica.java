@@ -5,10 +5,7 @@ import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.store.StoreStats;
 import io.quorate.replica.node.StartupGate.Progress;
-
-import java.util.Optional;
 
 /**
  * The replica of a consensus group or ring, with its store and services on this node. It is opened
@@ -19,7 +16,7 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
     final NodeContext node;
     final GroupId id;
     final StateThread states;
-    private final RocksStores stores;
+    final RocksStores stores;
 
     HostedReplica(NodeContext node, GroupId id, GroupStorage<?> storage) {
         this.node = node;
@@ -44,14 +41,4 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
 
     /** Whether this node can serve reads or writes of the keyspace. Call only on the event loop. */
     abstract boolean canServe();
-
-    /** Whether a disk quota has stopped the store's writes until this node restarts. */
-    boolean isStoppedByQuota() {
-        return stores.isStoppedByQuota();
-    }
-
-    /** The store's statistics; empty if the store is closed. Any thread may call this. */
-    Optional<StoreStats> storeStats() {
-        return stores.stats();
-    }
 }

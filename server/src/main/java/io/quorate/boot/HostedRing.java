@@ -102,7 +102,7 @@ final class HostedRing extends HostedReplica {
         node.loop().scheduler().unregister(id);
         node.reconciler().rings().unregister(id);
         node.peers().removeGroup(id);
-        node.threads().diskStats().remove(id);
+        node.threads().journalWiring().removeStats(id);
     }
 
     @Override

@@ -31,7 +31,7 @@ record NodeThreads(
         JournalThread journal,
         JournalBatcher journalBatcher,
         JournalPort journalPort,
-        DiskStatsTracker diskStats,
+        JournalWiring journalWiring,
         ReplicaRegistry replicas) {
 
     static NodeThreads create(
@@ -42,16 +42,13 @@ record NodeThreads(
         int requestsMax = ReplicaLimits.defaults().requestsMax();
         var loop = new NodeLoop(eventLoop, requestsMax, metrics::turnTook, fatal);
         var replicas = new ReplicaRegistry(storage.roster());
-        var diskStats = new DiskStatsTracker(storage.journal(), storage.roster().directory());
-        var journal =
-                new JournalThread(
-                        storage.journal(),
-                        DiskReserve.of(storage.directory().path(), replicas::isStoppedByQuota),
-                        new JournalWiring(loop, diskStats, metrics, fatal));
+        var wiring = new JournalWiring(storage, loop, metrics, fatal);
+        var reserve = DiskReserve.of(storage.directory().path(), replicas::isStoppedByQuota);
+        var journal = new JournalThread(storage.journal(), reserve, wiring);
         var batcher = new JournalBatcher(journal::post, loop.scheduler()::hasTurnsLeft);
         JournalPort port = loop.scheduler().watched(batcher);
         return new NodeThreads(
-                loops, eventLoop, loop, pool, journal, batcher, port, diskStats, replicas);
+                loops, eventLoop, loop, pool, journal, batcher, port, wiring, replicas);
     }
 
     /**

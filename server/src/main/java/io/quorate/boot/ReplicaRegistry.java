@@ -110,13 +110,13 @@ final class ReplicaRegistry {
 
     /** Whether a disk quota has stopped a store's writes until this node restarts. */
     boolean isStoppedByQuota() {
-        return replicas.values().stream().anyMatch(HostedReplica::isStoppedByQuota);
+        return replicas.values().stream().anyMatch(replica -> replica.stores.isStoppedByQuota());
     }
 
     /** The statistics of all open stores together; empty if none is open. */
     Optional<StoreStats> storeStats() {
         return all().stream()
-                .flatMap(replica -> replica.storeStats().stream())
+                .flatMap(replica -> replica.stores.stats().stream())
                 .reduce(StoreStats::plus);
     }
 
