@@ -20,72 +20,58 @@ record CertificateFiles(
     /** The most attempts to read the files, if the directory is replaced during the read. */
     private static final int ATTEMPTS_MAX = 10;
 
-    interface Source {
-        CertificateFiles read() throws CertificateFileException;
-    }
+    /** Where the files are. {@code ca} is a name in the directory. */
+    record Source(Path directory, Optional<String> ca, Optional<Path> clientCa) {
 
-    private interface Reader {
-        CertificateFiles read(Path resolved) throws CertificateFileException;
+        CertificateFiles read() throws CertificateFileException {
+            for (int attempt = 1; ; attempt++) {
+                Path resolved = resolve();
+                try {
+                    return read(resolved);
+                } catch (CertificateFileException failed) {
+                    if (attempt == ATTEMPTS_MAX || resolved.equals(resolve())) throw failed;
+                }
+            }
+        }
+
+        private CertificateFiles read(Path resolved) throws CertificateFileException {
+            return new CertificateFiles(
+                    file(resolved, "tls.crt"),
+                    file(resolved, "tls.key"),
+                    ca.isEmpty() ? Optional.empty() : Optional.of(file(resolved, ca.get())),
+                    clientCa.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(PemFile.read(clientCa.get(), clientCa.get())));
+        }
+
+        /**
+         * Resolves the directory's symlink once, so that all files come from one version.
+         * Kubernetes rotates files by repointing {@code ..data}; other tools repoint the whole
+         * directory.
+         */
+        private Path resolve() {
+            Path data = directory.resolve("..data");
+            try {
+                return Files.isSymbolicLink(data)
+                        ? directory.resolve(Files.readSymbolicLink(data))
+                        : directory.toRealPath();
+            } catch (IOException _) {
+                return directory; // Reading its first file tells the cause.
+            }
+        }
+
+        private PemFile file(Path resolved, String name) throws CertificateFileException {
+            return PemFile.read(directory.resolve(name), resolved.resolve(name));
+        }
     }
 
     /** A node's certificate, its key, and the CAs. */
     static Source ofNode(Path directory, Optional<Path> clientCa) {
-        return resolving(
-                directory,
-                resolved ->
-                        new CertificateFiles(
-                                file(directory, resolved, "tls.crt"),
-                                file(directory, resolved, "tls.key"),
-                                Optional.of(file(directory, resolved, "ca.crt")),
-                                clientCa.isEmpty()
-                                        ? Optional.empty()
-                                        : Optional.of(
-                                                PemFile.read(clientCa.get(), clientCa.get()))));
+        return new Source(directory, Optional.of("ca.crt"), clientCa);
     }
 
-    /** Reads a server's certificate and private key from a directory, but no CA certificates. */
+    /** A server's certificate and private key, but no CA certificates. */
     static Source ofServer(Path directory) {
-        return resolving(
-                directory,
-                resolved ->
-                        new CertificateFiles(
-                                file(directory, resolved, "tls.crt"),
-                                file(directory, resolved, "tls.key"),
-                                Optional.empty(),
-                                Optional.empty()));
-    }
-
-    private static Source resolving(Path directory, Reader reader) {
-        return () -> {
-            for (int attempt = 1; ; attempt++) {
-                Path resolved = resolve(directory);
-                try {
-                    return reader.read(resolved);
-                } catch (CertificateFileException failed) {
-                    if (attempt == ATTEMPTS_MAX || resolved.equals(resolve(directory)))
-                        throw failed;
-                }
-            }
-        };
-    }
-
-    /**
-     * Resolves the directory's symlink once, so that all files come from one version. Kubernetes
-     * rotates files by repointing {@code ..data}; other tools repoint the whole directory.
-     */
-    private static Path resolve(Path directory) {
-        Path data = directory.resolve("..data");
-        try {
-            return Files.isSymbolicLink(data)
-                    ? directory.resolve(Files.readSymbolicLink(data))
-                    : directory.toRealPath();
-        } catch (IOException _) {
-            return directory; // Reading its first file tells the cause.
-        }
-    }
-
-    private static PemFile file(Path directory, Path resolved, String name)
-            throws CertificateFileException {
-        return PemFile.read(directory.resolve(name), resolved.resolve(name));
+        return new Source(directory, Optional.empty(), Optional.empty());
     }
 }
