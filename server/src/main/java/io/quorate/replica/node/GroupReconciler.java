@@ -14,7 +14,6 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.txn.TxnDriver;
 
 import java.util.Comparator;
@@ -63,7 +62,7 @@ public final class GroupReconciler {
     private final Host host;
     private final LeaderBalancer balancer;
     private final RingReconciler rings;
-    private final TxnDriver txns = new TxnDriver(new TxnHost());
+    private final TxnDriver txns;
     private final NodeId self;
 
     /** The groups, newest first. Moving the newest groups' leaders disturbs the fewest clients. */
@@ -86,16 +85,20 @@ public final class GroupReconciler {
         this.host = host;
         this.rings = new RingReconciler(scheduler, this);
         this.balancer = new LeaderBalancer(self);
+        this.txns =
+                new TxnDriver(
+                        scheduler::nowNanos, scheduler::post, group -> directory().hasEnded(group));
         scheduler.alsoCount(txns::callers);
     }
 
     /**
-     * Starts managing a consensus group. Group 1 (the metadata group) must be registered before the
-     * first reconciliation runs.
+     * Starts managing a consensus group whose replica the scheduler already has. Group 1 (the
+     * metadata group) must be registered before the first reconciliation runs.
      */
     public void register(GroupId group, Engine engine, KeyValueMachine state) {
-        groups.put(group, new ManagedGroup(group, engine, state, scheduler));
-        txns.register(group, engine.view(), state);
+        var managed = new ManagedGroup(group, engine, state, scheduler);
+        groups.put(group, managed);
+        txns.register(group, engine.view(), state, managed.replica::isStateTrusted);
         rightsVersion = 0;
     }
 
@@ -175,7 +178,7 @@ public final class GroupReconciler {
                             () -> new Seen(directory(), state.applied().index(), state.epoch()));
             boolean waits =
                     !next.directory.sites().equals(Sites.NONE)
-                            && scheduler.durableCommit(GroupId.FIRST) < next.index;
+                            && first().replica.durableCommit() < next.index;
             unfollowed = waits ? Optional.of(next) : Optional.empty();
             if (waits) return;
             directory = next.directory;
@@ -258,29 +261,6 @@ public final class GroupReconciler {
             boolean isStuck = !lost.isEmpty() && !managed.state.txns().isIdle();
             if (managed.isIdleLeader() && (isIsolated || isStuck))
                 managed.transferToAny(cluster.members(), scheduler.connected());
-        }
-    }
-
-    private final class TxnHost implements TxnDriver.Host {
-
-        @Override
-        public long nowNanos() {
-            return scheduler.nowNanos();
-        }
-
-        @Override
-        public void post(GroupId group, ReplicaInput input) {
-            scheduler.post(group, input);
-        }
-
-        @Override
-        public boolean isStateTrusted(GroupId group) {
-            return scheduler.isStateTrusted(group);
-        }
-
-        @Override
-        public boolean hasEnded(GroupId group) {
-            return directory().hasEnded(group);
         }
     }
 }

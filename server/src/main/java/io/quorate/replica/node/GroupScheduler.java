@@ -366,21 +366,9 @@ public final class GroupScheduler implements Mailboxes {
                 .allMatch(peer -> peer == null || peer.clusterVersion() >= clusterVersion);
     }
 
-    /** Whether a member may be made the leader of a group, as far as this node knows. */
-    boolean mayLead(GroupId group, NodeId member) {
-        Slot slot = slots.get(group);
-        return slot != null && slot.replica.mayLead(member);
-    }
-
-    /** Whether this node hosts a group, and its state is neither corrupt nor diverged. */
-    boolean isStateTrusted(GroupId group) {
-        Slot slot = slots.get(group);
-        return slot != null && slot.replica.isStateTrusted();
-    }
-
-    /** A group's commit index, as far as this node has stored it on disk. */
-    long durableCommit(GroupId group) {
-        return slots.get(group).replica.durableCommit();
+    /** The replica of a registered group. */
+    GroupReplica replica(GroupId group) {
+        return slots.get(group).replica;
     }
 
     public long nowNanos() {

@@ -15,6 +15,7 @@ import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
@@ -36,6 +37,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     final GroupId group;
     final Engine engine;
     final KeyValueMachine state;
+    final GroupReplica replica;
     private final GroupScheduler scheduler;
     private int openRequests;
     private int transferAttempts;
@@ -50,6 +52,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         this.group = group;
         this.engine = engine;
         this.state = state;
+        this.replica = scheduler.replica(group);
         this.scheduler = scheduler;
     }
 
@@ -92,7 +95,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
 
     /** Whether a member is healthy enough to lead, as far as this node knows. */
     boolean mayLead(NodeId member) {
-        return scheduler.mayLead(group, member);
+        return replica.mayLead(member);
     }
 
     /**

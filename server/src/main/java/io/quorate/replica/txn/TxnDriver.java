@@ -28,6 +28,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -59,22 +62,11 @@ public final class TxnDriver {
     /** The most bytes of transaction results that one run of the driver reads from the store. */
     private static final long RUN_BYTES_MAX = 16 << 20;
 
-    public interface Host {
-
-        long nowNanos();
-
-        void post(GroupId group, ReplicaInput input);
-
-        /** Whether a group's state on this node is neither corrupt nor diverged. */
-        boolean isStateTrusted(GroupId group);
-
-        boolean hasEnded(GroupId group);
-    }
-
     private static final class Group {
 
         final EngineView engine;
         final KeyValueMachine state;
+        final BooleanSupplier isTrusted;
 
         /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
@@ -90,9 +82,10 @@ public final class TxnDriver {
         long beginningBytes;
         long seenVersion;
 
-        Group(EngineView engine, KeyValueMachine state) {
+        Group(EngineView engine, KeyValueMachine state, BooleanSupplier isTrusted) {
             this.engine = engine;
             this.state = state;
+            this.isTrusted = isTrusted;
         }
     }
 
@@ -100,7 +93,9 @@ public final class TxnDriver {
 
     private record Caller(TxnId txn, WriteCallback callback, long untilNanos) {}
 
-    private final Host host;
+    private final LongSupplier clock;
+    private final BiConsumer<GroupId, ReplicaInput> mailboxes;
+    private final Predicate<GroupId> isDeleted;
     private final SortedMap<GroupId, Group> groups = new TreeMap<>();
     private final TxnPlanner planner = new TxnPlanner(this::state, this::hasEnded);
     private final ArrayDeque<Caller> callers = new ArrayDeque<>();
@@ -112,12 +107,19 @@ public final class TxnDriver {
     private long aborted;
     private boolean isDue;
 
-    public TxnDriver(Host host) {
-        this.host = host;
+    public TxnDriver(
+            LongSupplier clock,
+            BiConsumer<GroupId, ReplicaInput> mailboxes,
+            Predicate<GroupId> isDeleted) {
+        this.clock = clock;
+        this.mailboxes = mailboxes;
+        this.isDeleted = isDeleted;
     }
 
-    public void register(GroupId group, EngineView engine, KeyValueMachine state) {
-        groups.put(group, new Group(engine, state));
+    /** {@code isTrusted} says whether the group's state here is neither corrupt nor diverged. */
+    public void register(
+            GroupId group, EngineView engine, KeyValueMachine state, BooleanSupplier isTrusted) {
+        groups.put(group, new Group(engine, state, isTrusted));
     }
 
     public void unregister(GroupId group) {
@@ -139,7 +141,7 @@ public final class TxnDriver {
     }
 
     private Optional<Failure> whyNotBegin(Group group) {
-        if (group.pausedUntilNanos.stream().anyMatch(until -> host.nowNanos() - until < 0))
+        if (group.pausedUntilNanos.stream().anyMatch(until -> clock.getAsLong() - until < 0))
             return Optional.of(Failure.Overloaded.BACKUP);
         long bytes =
                 openBytes + groups.values().stream().mapToLong(its -> its.beginningBytes).sum();
@@ -156,7 +158,7 @@ public final class TxnDriver {
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
         if (group == null) return 0;
-        group.pausedUntilNanos = OptionalLong.of(host.nowNanos() + nanos);
+        group.pausedUntilNanos = OptionalLong.of(clock.getAsLong() + nanos);
         int open = group.beginningBytes > 0 ? 1 : 0;
         for (Transaction txn : group.state.txns().coordinated()) {
             if (!planner.isComplete(txn)) open++;
@@ -188,8 +190,8 @@ public final class TxnDriver {
         boolean areAllAnswered = respond(nowNanos);
         openBytes = 0;
         for (GroupId id : groups.keySet()) {
-            if (!host.isStateTrusted(id)) continue;
             Group group = groups.get(id);
+            if (!group.isTrusted.getAsBoolean()) continue;
             for (Transaction txn : group.state.txns().coordinated()) advance(nowNanos, txn);
             if (!group.engine.leads()) continue;
             if (isTick && areAllAnswered) close(group);
@@ -250,7 +252,7 @@ public final class TxnDriver {
         if (group.ended.contains(name) || !group.proposed.add(name)) return;
         Bytes command = CommandCodec.encode(step.command());
         var write = new ReplicaInput.Write(command, new Proposal(group, name));
-        host.post(step.group(), new ReplicaInput.TxnStep(write));
+        mailboxes.accept(step.group(), new ReplicaInput.TxnStep(write));
     }
 
     /**
@@ -288,12 +290,12 @@ public final class TxnDriver {
 
     private Optional<KeyValueMachine> state(GroupId id) {
         return Optional.ofNullable(groups.get(id))
-                .filter(_ -> host.isStateTrusted(id))
+                .filter(group -> group.isTrusted.getAsBoolean())
                 .map(group -> group.state);
     }
 
     private boolean hasEnded(GroupId group) {
-        return !groups.containsKey(group) && host.hasEnded(group);
+        return !groups.containsKey(group) && isDeleted.test(group);
     }
 
     public TxnStats stats() {
@@ -306,7 +308,7 @@ public final class TxnDriver {
 
     /** The cross-group transactions that are incomplete or still hold locks, sorted by id. */
     public List<TxnStatus> open() {
-        long nowNanos = host.nowNanos();
+        long nowNanos = clock.getAsLong();
         Map<TxnId, TxnStatus> open = new TreeMap<>();
         Map<TxnId, List<GroupId>> locking = new TreeMap<>();
         for (GroupId id : groups.keySet()) {
@@ -340,7 +342,7 @@ public final class TxnDriver {
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
         Optional<TxnTable> table = state(id.coordinator()).map(KeyValueMachine::txns);
         boolean isClosed = table.filter(txns -> txns.hasClosed(id)).isPresent();
-        boolean isAborted = isClosed || host.hasEnded(id.coordinator());
+        boolean isAborted = isClosed || isDeleted.test(id.coordinator());
         return new TxnStatus(
                 id,
                 isAborted ? TxnStatus.Stage.ABORTING : TxnStatus.Stage.PREPARING,
@@ -373,7 +375,7 @@ public final class TxnDriver {
             group.beginningBytes -= bytes;
             isDue = true;
             if (outcome instanceof Outcome.Begun(TxnId id))
-                callers.add(new Caller(id, caller, host.nowNanos() + RESPONSE_NANOS_MAX));
+                callers.add(new Caller(id, caller, clock.getAsLong() + RESPONSE_NANOS_MAX));
             else caller.done(outcome, position);
         }
 

@@ -43,7 +43,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The driver of a node that leads three groups. The test says which of their logs advance. */
-final class TxnDriverTest implements TxnDriver.Host {
+final class TxnDriverTest {
 
     private static final long MILLISECOND = 1_000_000;
 
@@ -74,37 +74,22 @@ final class TxnDriverTest implements TxnDriver.Host {
     }
 
     private TxnDriver driverLeading(List<TxnGroups.Group> led) {
-        var made = new TxnDriver(this);
+        var made = new TxnDriver(() -> now, this::post, group -> ended.contains(group));
         for (TxnGroups.Group group : groups.all()) {
             var role = led.contains(group) ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
             made.register(
                     group.id,
                     EngineValues.status(
                             role, 1, Optional.empty(), 1, 1, new TreeMap<>(), Members.NONE),
-                    group.state);
+                    group.state,
+                    () -> !untrusted.contains(group.id));
             logs.put(group.id, new ArrayDeque<>());
         }
         return made;
     }
 
-    @Override
-    public long nowNanos() {
-        return now;
-    }
-
-    @Override
-    public void post(GroupId group, ReplicaInput input) {
+    private void post(GroupId group, ReplicaInput input) {
         logs.get(group).add(((ReplicaInput.TxnStep) input).write());
-    }
-
-    @Override
-    public boolean isStateTrusted(GroupId group) {
-        return !untrusted.contains(group);
-    }
-
-    @Override
-    public boolean hasEnded(GroupId group) {
-        return ended.contains(group);
     }
 
     private Response begin(Command command) {
