@@ -35,7 +35,6 @@ import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.digest.DigestMessage;
 import io.quorate.replica.history.AutoCompactor;
 import io.quorate.replica.history.HistoryPurger;
-import io.quorate.replica.history.PurgePageResult;
 import io.quorate.replica.journal.JournalQueue.Request;
 import io.quorate.replica.read.ReadQueue;
 import io.quorate.replica.read.ReadServer;
@@ -420,7 +419,7 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.CheckDigests check ->
                     corruptionChecker.awaitComparison(
                             status -> check.callback().accept(status, readServer.position()));
-            case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
+            case ReplicaInput.HistoryRead read -> historyPurger.onPageRead(read.page());
             case ReplicaInput.RightsUpdate(Accounts accounts) -> rights.update(accounts);
             case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
             case ReplicaInput.ForRing other -> other.discard();

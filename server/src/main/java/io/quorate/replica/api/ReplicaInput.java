@@ -12,9 +12,9 @@ import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.mvcc.PurgePage;
 import io.quorate.replica.digest.DigestStatus;
 import io.quorate.replica.digest.ScrubReads;
-import io.quorate.replica.history.PurgePageResult;
 import io.quorate.replica.journal.SegmentBacklog;
 import io.quorate.replica.snapshot.SnapshotResult;
 import io.quorate.replica.watch.WatchSignal;
@@ -226,7 +226,7 @@ public sealed interface ReplicaInput {
     record CheckDigests(BiConsumer<DigestStatus, ReplicaPosition> callback) implements ForGroup {}
 
     /** The result of reading one page of old versions from the store, in order to purge them. */
-    record HistoryRead(PurgePageResult read) implements ForGroup {}
+    record HistoryRead(Optional<PurgePage> page) implements ForGroup {}
 
     /** A signal for a watch, such as that its client is ready or has closed it. */
     record FromWatch(WatchSignal signal) implements ForGroup {}

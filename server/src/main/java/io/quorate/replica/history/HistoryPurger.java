@@ -7,6 +7,7 @@ import io.quorate.core.state.mvcc.PurgePage;
 import io.quorate.core.state.mvcc.PurgeRange;
 import io.quorate.core.state.row.ChangeId;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +23,6 @@ public final class HistoryPurger implements Timed {
     private final Consumer<PurgePageRequest> reads;
     private final HistoryLimits limits;
 
-    private long installs;
     private long removed;
     private ChangeId rangeBegin = ChangeId.first(0);
     private ChangeId next = ChangeId.first(0);
@@ -30,6 +30,9 @@ public final class HistoryPurger implements Timed {
     private boolean isReading;
     private long notBeforeNanos = Long.MIN_VALUE;
     private long rows;
+
+    /** Whether a snapshot was installed since the last page was requested. */
+    private boolean isPageStale;
 
     /** {@code reads} must read a page off the event loop, and pass it to {@link #onPageRead}. */
     public HistoryPurger(
@@ -48,8 +51,9 @@ public final class HistoryPurger implements Timed {
     public void tick(long nowNanos) {
         if (!hasWork() || nowNanos < notBeforeNanos) return;
         isReading = true;
+        isPageStale = false;
         notBeforeNanos = nowNanos + limits.pageNanos();
-        reads.accept(new PurgePageRequest(installs, state.view(), next, limits.pageRows()));
+        reads.accept(new PurgePageRequest(state.view(), next, limits.pageRows()));
     }
 
     @Override
@@ -63,10 +67,10 @@ public final class HistoryPurger implements Timed {
     }
 
     /** Deletes a page of old rows, unless a snapshot was installed after the page was read. */
-    public void onPageRead(PurgePageResult read) {
+    public void onPageRead(Optional<PurgePage> read) {
         isReading = false;
-        if (read.installs() != installs || read.page().isEmpty()) return;
-        PurgePage page = read.page().get();
+        if (isPageStale || read.isEmpty()) return;
+        PurgePage page = read.get();
         if (!state.purge(page)) return;
         next = page.next();
         rangeRows += page.rows();
@@ -81,7 +85,7 @@ public final class HistoryPurger implements Timed {
 
     /** Restarts the purge after a snapshot install: the new state may have other rows to remove. */
     public void installed() {
-        installs++;
+        isPageStale = true;
         removed = 0;
         rangeRows = 0;
         rangeBegin = ChangeId.first(0);

@@ -9,6 +9,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.PurgePage;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.Idle;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 
 class HistoryPurgerTest {
 
@@ -121,7 +123,7 @@ class HistoryPurgerTest {
         apply(new Command.Compact(95));
         run(3);
         removal.tick(now);
-        PurgePageResult late = asked.poll().read();
+        Optional<PurgePage> late = asked.poll().read();
         removal.installed();
         assertEquals(0, removal.status().removed());
         removal.onPageRead(late);
