@@ -3,6 +3,7 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.store.Store;
+import io.quorate.replica.snapshot.SnapshotMessage.ChunkRequest;
 import io.quorate.replica.snapshot.SnapshotMessage.Outcome;
 
 import java.util.ArrayDeque;
@@ -46,16 +47,12 @@ public final class SnapshotReceiver {
 
     /** A requested chunk. One that arrives out of order is buffered here. */
     private static final class PendingChunk {
-        final int file;
-        final long offset;
-        final int length;
+        final ChunkRequest request;
         long requestedNanos;
         Optional<Bytes> content = Optional.empty();
 
-        PendingChunk(int file, long offset, int length, long requestedNanos) {
-            this.file = file;
-            this.offset = offset;
-            this.length = length;
+        PendingChunk(ChunkRequest request, long requestedNanos) {
+            this.request = request;
             this.requestedNanos = requestedNanos;
         }
     }
@@ -181,10 +178,10 @@ public final class SnapshotReceiver {
                 if (window.size() + writing >= limits.windowChunks()) return;
                 long left = files.get(file).bytes() - requested[file];
                 int length = (int) Math.min(left, limits.chunkBytes());
-                var next = new PendingChunk(file, requested[file], length, nowNanos);
-                window.add(next);
+                var next = new ChunkRequest(id, file, requested[file], length);
+                window.add(new PendingChunk(next, nowNanos));
                 requested[file] += length;
-                request(next);
+                owner.send(source, next);
             }
         }
         if (!window.isEmpty() || writing > 0) return;
@@ -192,30 +189,24 @@ public final class SnapshotReceiver {
         snapshots.finish(id);
     }
 
-    private void request(PendingChunk chunk) {
-        owner.send(
-                source,
-                new SnapshotMessage.ChunkRequest(id, chunk.file, chunk.offset, chunk.length));
-    }
-
     /** A chunk has arrived. Unrequested, repeated and corrupt chunks change nothing. */
     public void receive(long nowNanos, SnapshotMessage.Chunk chunk) {
         if (phase != Phase.FETCHING || !chunk.snapshot().equals(id) || !chunk.hasValidChecksum())
             return;
         for (PendingChunk waiting : window) {
-            if (waiting.file == chunk.file()
-                    && waiting.offset == chunk.offset()
-                    && waiting.length == chunk.content().size()
+            if (waiting.request.file() == chunk.file()
+                    && waiting.request.offset() == chunk.offset()
+                    && waiting.request.length() == chunk.content().size()
                     && waiting.content.isEmpty()) {
                 waiting.content = Optional.of(chunk.content());
                 lastProgressNanos = nowNanos;
-                bytesReceived += waiting.length;
+                bytesReceived += waiting.request.length();
             }
         }
         while (!window.isEmpty() && window.peek().content.isPresent()) {
             PendingChunk first = window.poll();
             writing++;
-            snapshots.write(id, first.file, first.offset, first.content.get());
+            snapshots.write(id, first.request.file(), first.request.offset(), first.content.get());
         }
     }
 
@@ -349,7 +340,7 @@ public final class SnapshotReceiver {
             boolean isLate = nowNanos - waiting.requestedNanos >= limits.requestNanos();
             if (waiting.content.isPresent() || !isLate) continue;
             waiting.requestedNanos = nowNanos;
-            request(waiting);
+            owner.send(source, waiting.request);
         }
     }
 

@@ -33,5 +33,5 @@ public sealed interface SnapshotResult {
     record Failed(Bytes snapshot, String why) implements SnapshotResult {}
 
     /** The snapshot is now the live state, which a restart will open. */
-    record Installed(Bytes snapshot, Store store) implements SnapshotResult {}
+    record Installed(Store store) implements SnapshotResult {}
 }

@@ -308,16 +308,9 @@ public final class SnapshotSender {
      * the others at a low rate limit.
      */
     private Optional<NodeId> nextRequester() {
-        Optional<NodeId> first = Optional.empty();
-        for (Map.Entry<NodeId, Transfer> receiver : transfers.entrySet()) {
-            if (receiver.getValue().requests.isEmpty()) continue;
-            NodeId requester = receiver.getKey();
-            if (lastServed.isEmpty() || requester.compareTo(lastServed.get()) > 0) {
-                return Optional.of(requester);
-            }
-            if (first.isEmpty()) first = Optional.of(requester);
-        }
-        return first;
+        var requesters = new TreeSet<>(transfers.keySet());
+        requesters.removeIf(receiver -> transfers.get(receiver).requests.isEmpty());
+        return lastServed.map(requesters::higher).or(() -> requesters.stream().findFirst());
     }
 
     /**

@@ -13,7 +13,6 @@ import io.quorate.replica.snapshot.Manifest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * A group's state directories on disk: the live state, the checkpoints that are being sent, and the
@@ -94,11 +93,9 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     private void deleteIfOld(Disk.Name name) throws IOException {
-        OptionalLong state = StateNames.stateNumber(name.name());
-        OptionalLong mark = StateNames.markNumber(name.name());
-        boolean isOldState = state.isPresent() && state.getAsLong() < liveNumber;
+        boolean isOldState = StateNames.isOldState(name.name(), liveNumber);
         if (isOldState || StateNames.isCheckpoint(name.name())) disk.deleteDirectory(name.name());
-        if (mark.isPresent() && mark.getAsLong() < liveNumber) disk.root().delete(name.name());
+        if (StateNames.isOldMark(name.name(), liveNumber)) disk.root().delete(name.name());
     }
 
     private void mark(long number) throws IOException {

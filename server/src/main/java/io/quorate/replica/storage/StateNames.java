@@ -42,14 +42,14 @@ final class StateNames {
         return name.startsWith(CHECKPOINT);
     }
 
-    /** Parses the number from a state directory's name; empty for any other name. */
-    static OptionalLong stateNumber(String name) {
-        return number(STATE_REGEX, name);
+    /** Whether this names a state's directory whose number is below {@code live}. */
+    static boolean isOldState(String name, long live) {
+        return number(STATE_REGEX, name).orElse(live) < live;
     }
 
-    /** Parses the number from a marker file's name; empty for any other name. */
-    static OptionalLong markNumber(String name) {
-        return number(MARK_REGEX, name);
+    /** Whether this names a marker file whose number is below {@code live}. */
+    static boolean isOldMark(String name, long live) {
+        return number(MARK_REGEX, name).orElse(live) < live;
     }
 
     /** The index of the snapshot that a state was installed from; 0 if there was none. */

@@ -183,7 +183,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
 
     @Override
     public void install(Bytes id) {
-        post(Cost.FORCE, () -> new SnapshotResult.Installed(id, directories.install(id)));
+        post(Cost.FORCE, () -> new SnapshotResult.Installed(directories.install(id)));
     }
 
     @Override
