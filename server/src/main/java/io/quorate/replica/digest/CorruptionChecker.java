@@ -77,14 +77,8 @@ public final class CorruptionChecker implements Timed {
      */
     private static final int COMPARISONS_TO_AWAIT = 2;
 
-    private static final class Waiter {
-        final Consumer<DigestStatus> callback;
-        int left = COMPARISONS_TO_AWAIT;
-
-        Waiter(Consumer<DigestStatus> callback) {
-            this.callback = callback;
-        }
-    }
+    /** A caller that waits until this replica has applied {@code comparisons} comparisons. */
+    private record Waiter(Consumer<DigestStatus> callback, long comparisons) {}
 
     /** What this process knows about whether its store has corrupt rows. */
     private enum RowStatus {
@@ -111,6 +105,7 @@ public final class CorruptionChecker implements Timed {
 
     private RowStatus rows = RowStatus.UNREAD;
     private long installedIndex;
+    private long comparisons;
 
     /**
      * While this node's corrupt state awaits replacement: the members that have the correct state.
@@ -196,7 +191,7 @@ public final class CorruptionChecker implements Timed {
     public void awaitComparison(Consumer<DigestStatus> callback) {
         boolean cannotWait = awaitsReplacement() || waiters.size() >= WAITERS_MAX;
         if (cannotWait) callback.accept(status());
-        else waiters.add(new Waiter(callback));
+        else waiters.add(new Waiter(callback, comparisons + COMPARISONS_TO_AWAIT));
     }
 
     /** Completes all waiting calls, because the node is stopping. */
@@ -334,8 +329,9 @@ public final class CorruptionChecker implements Timed {
     }
 
     private void notifyWaiters() {
+        comparisons++;
         for (Waiter waiter : List.copyOf(waiters)) {
-            if (--waiter.left > 0 && !awaitsReplacement()) continue;
+            if (comparisons < waiter.comparisons && !awaitsReplacement()) continue;
             waiters.remove(waiter);
             waiter.callback.accept(status());
         }

@@ -55,9 +55,6 @@ final class RepairSources {
     }
 
     private NodeId afterTheLast(SortedSet<NodeId> majority) {
-        for (NodeId member : majority) {
-            if (lastRequested.isEmpty() || member.compareTo(lastRequested.get()) > 0) return member;
-        }
-        return majority.first();
+        return lastRequested.map(new TreeSet<>(majority)::higher).orElse(majority.first());
     }
 }
