@@ -64,16 +64,10 @@ public final class DigestCodec {
      * that the member is not chosen to lead.
      */
     private static ReplicaHealth decode(Health health) {
-        return switch (health) {
-            case HEALTH_FIT -> ReplicaHealth.FIT;
-            case HEALTH_DIVIDED -> ReplicaHealth.DIVIDED;
-            case HEALTH_BEHIND, UNRECOGNIZED -> ReplicaHealth.BEHIND;
-            case HEALTH_STORE_STALLED -> ReplicaHealth.STORE_STALLED;
-            case HEALTH_DISK_STALLED -> ReplicaHealth.DISK_STALLED;
-            case HEALTH_DISK_FULL -> ReplicaHealth.DISK_FULL;
-            case HEALTH_CORRUPT -> ReplicaHealth.CORRUPT;
-            case HEALTH_STOPPING -> ReplicaHealth.STOPPING;
-        };
+        for (ReplicaHealth known : ReplicaHealth.values()) {
+            if (encode(known) == health) return known;
+        }
+        return ReplicaHealth.BEHIND;
     }
 
     private static DigestSum sum(Result.Computed computed) {

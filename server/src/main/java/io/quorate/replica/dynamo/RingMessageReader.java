@@ -38,7 +38,12 @@ record RingMessageReader(RowReader from) {
     RingMessage message() {
         return switch (from.choice(RingEnvelopeCodec.Kind.values())) {
             case COORDINATE -> write();
-            case COORDINATE_WITH_TERMS -> withOptions(write());
+            case COORDINATE_WITH_TERMS ->
+                    withOptions(
+                            from.varint(),
+                            key(),
+                            Mutation.of(from.optional(from::sized)),
+                            new Row(List.of(), dots()));
             case COORDINATE_MUTATION -> mutationOf(from.varint(), key(), row());
             case COORDINATED -> new RingMessage.Coordinated(from.varint(), reply());
             case MERGE -> new RingMessage.Merge(from.varint(), key(), row());
@@ -61,26 +66,16 @@ record RingMessageReader(RowReader from) {
         };
     }
 
-    private RingMessage withOptions(RingMessage.Coordinate plain) {
-        return new RingMessage.Coordinate(
-                plain.id(),
-                plain.key(),
-                plain.mutation(),
-                plain.observed(),
-                plain.w(),
-                plain.quorumMode(),
-                plain.timeoutNanos(),
-                plain.session(),
-                from.varint(),
-                from.unsignedByte() == 1,
-                true);
+    private RingMessage mutationOf(long id, Bytes key, Row observed) {
+        return withOptions(id, key, mutation(), observed);
     }
 
-    private RingMessage mutationOf(long id, Bytes key, Row observed) {
+    /** Reads the rest of a forwarded write: its terms, and then its options. */
+    private RingMessage withOptions(long id, Bytes key, Mutation mutation, Row observed) {
         return new RingMessage.Coordinate(
                 id,
                 key,
-                mutation(),
+                mutation,
                 observed,
                 from.intVarint(),
                 from.choice(RingRequest.QuorumMode.values()),

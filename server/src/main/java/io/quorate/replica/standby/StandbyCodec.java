@@ -231,9 +231,6 @@ public final class StandbyCodec {
     }
 
     private static <T> SortedMap<GroupId, T> byGroup(RowReader from, Supplier<T> value) {
-        SortedMap<GroupId, T> byGroup = new TreeMap<>();
-        for (int left = from.intVarint(); left > 0; left--)
-            byGroup.put(CommandCodec.group(from), value.get());
-        return byGroup;
+        return from.map(() -> CommandCodec.group(from), value);
     }
 }
