@@ -3,7 +3,9 @@ package io.quorate.call;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
+import io.quorate.v1.KeyRange;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 
@@ -26,6 +28,17 @@ public final class Requests {
 
     public static Bytes bytes(ByteString bytes) {
         return Bytes.wrap(bytes.toByteArray());
+    }
+
+    /** Decodes a single key. Throws a gRPC error if it is invalid. */
+    public static Bytes key(ByteString wire) {
+        Bytes key = bytes(wire);
+        check(Limits.whyInvalidKey(key));
+        return key;
+    }
+
+    public static Keys.Range range(int keyspace, KeyRange range) {
+        return new Keys.Range(keyspace, bytes(range.getStart()), bytes(range.getEnd()));
     }
 
     /** The most keys to read; a requested 0 means no limit. Throws a gRPC error if invalid. */

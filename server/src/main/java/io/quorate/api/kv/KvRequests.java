@@ -121,7 +121,7 @@ final class KvRequests {
         }
         Keys keys =
                 request.hasRange()
-                        ? TxnRequests.range(keyspace, request.getRange())
+                        ? Requests.range(keyspace, request.getRange())
                         : new Keys.One(keyspace, Requests.bytes(request.getKey()));
         ClientWrite<DeleteResponse> write =
                 write(
@@ -196,8 +196,7 @@ final class KvRequests {
 
     Get get(Permit permit, GetRequest request) {
         ReadLevel level = ReadLevel.of(request.getContext(), headers);
-        Bytes key = Requests.bytes(request.getKey());
-        Requests.check(Limits.whyInvalidKey(key));
+        Bytes key = Requests.key(request.getKey());
         return new Get(
                 request, key, level, permit.reading(keyspace -> new Keys.One(keyspace, key)));
     }

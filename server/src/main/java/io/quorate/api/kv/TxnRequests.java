@@ -16,7 +16,6 @@ import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Selection;
 import io.quorate.transport.Payloads;
-import io.quorate.v1.KeyRange;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnDelete;
@@ -81,7 +80,7 @@ record TxnRequests(int keyspace) {
         Keys keys =
                 switch (delete.getKeysCase()) {
                     case KEY -> one(delete.getKey());
-                    case RANGE -> range(keyspace, delete.getRange());
+                    case RANGE -> Requests.range(keyspace, delete.getRange());
                     case KEYS_NOT_SET -> throw namesNoKey("delete");
                 };
         return new Command.Delete(keys, previous(delete.getReturnPrevious()));
@@ -91,7 +90,7 @@ record TxnRequests(int keyspace) {
         Keys keys =
                 switch (read.getKeysCase()) {
                     case KEY -> one(read.getKey());
-                    case RANGE -> range(keyspace, read.getRange());
+                    case RANGE -> Requests.range(keyspace, read.getRange());
                     case KEYS_NOT_SET -> throw namesNoKey("read");
                 };
         return new Query(
@@ -121,7 +120,7 @@ record TxnRequests(int keyspace) {
         Keys keys =
                 switch (compare.getKeysCase()) {
                     case KEY -> one(compare.getKey());
-                    case RANGE -> range(keyspace, compare.getRange());
+                    case RANGE -> Requests.range(keyspace, compare.getRange());
                     case KEYS_NOT_SET -> throw namesNoKey("compare");
                 };
         Relation relation =
@@ -153,11 +152,6 @@ record TxnRequests(int keyspace) {
 
     private Keys.One one(ByteString key) {
         return new Keys.One(keyspace, Requests.bytes(key));
-    }
-
-    static Keys.Range range(int keyspace, KeyRange range) {
-        return new Keys.Range(
-                keyspace, Requests.bytes(range.getStart()), Requests.bytes(range.getEnd()));
     }
 
     static Previous previous(boolean wanted) {

@@ -69,7 +69,7 @@ public final class RingKvService implements BindableService {
         RingRequestOptions asked = requests.put(request);
         RingRequest write =
                 asked.write(
-                        RingRequestValidator.key(request.getKey()),
+                        Requests.key(request.getKey()),
                         new Mutation.Put(Requests.bytes(request.getValue()), request.getTtlMs()));
         submit(
                 write,
@@ -89,7 +89,7 @@ public final class RingKvService implements BindableService {
                     case UPDATE_NOT_SET -> throw GrpcErrors.invalid("the request has no update");
                 };
         submit(
-                asked.write(RingRequestValidator.key(request.getKey()), mutation),
+                asked.write(Requests.key(request.getKey()), mutation),
                 RingReply.Done.class,
                 call,
                 done ->
@@ -102,7 +102,7 @@ public final class RingKvService implements BindableService {
     void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
         RingRequestOptions asked = requests.delete(request);
         RingRequest.Write write =
-                asked.write(RingRequestValidator.key(request.getKey()), new Mutation.Delete());
+                asked.write(Requests.key(request.getKey()), new Mutation.Delete());
         RingSettings settings = replies.ring().ring().get().settings();
         if (request.getContext().getQuorum().getContextFirst()
                 && write.context().isEmpty()
@@ -136,8 +136,7 @@ public final class RingKvService implements BindableService {
     void get(GetRequest request, StreamObserver<GetResponse> call) {
         RingRequestOptions asked = requests.read(request.getContext());
         RingRequest read =
-                new RingRequest.Get(
-                        RingRequestValidator.key(request.getKey()), asked.repair(), asked.terms());
+                new RingRequest.Get(Requests.key(request.getKey()), asked.repair(), asked.terms());
         submit(read, RingReply.Found.class, call, found -> toResponse(asked, found));
     }
 

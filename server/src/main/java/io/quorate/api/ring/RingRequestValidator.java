@@ -12,7 +12,6 @@ import io.quorate.call.RejectionErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.SessionTokenState;
-import io.quorate.core.Bytes;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Rejection;
@@ -34,12 +33,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Validates requests to a ring. Each method throws a gRPC error for an invalid request. */
 record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
-
-    static Bytes key(ByteString wire) {
-        Bytes key = Requests.bytes(wire);
-        Requests.check(Limits.whyInvalidKey(key));
-        return key;
-    }
 
     RingRequestOptions put(PutRequest request) {
         RingRequestOptions validated = write(request.getContext());
