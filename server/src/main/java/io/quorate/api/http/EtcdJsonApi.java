@@ -28,7 +28,6 @@ import io.quorate.etcd.LockGrpc;
 import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -222,7 +221,7 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
         }
 
         @Override
-        public void respond(A response, ResponseWriter out) throws IOException {
+        public void respond(A response, ResponseWriter out) {
             if (response instanceof Etcd.RangeResponse range) {
                 ranges.write(range, out);
                 return;

@@ -14,13 +14,10 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.concurrent.EventExecutor;
 import io.quorate.api.LocalCall;
 import io.quorate.api.LocalClient;
-import io.quorate.call.memory.CallMemory;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -58,14 +55,9 @@ final class Exchange {
                     Code.INVALID_ARGUMENT,
                     "the response has more than 16 MiB: set a limit, or use gRPC");
 
-    private interface Step {
-        void run() throws IOException;
-    }
-
+    private final HttpGateway gateway;
     private final ChannelHandlerContext context;
     private final HttpApi api;
-    private final CallMemory memory;
-    private final Executor pool;
     private final Supplier<ResponseWriter.Framing> framing;
     private final Runnable onEnd;
     private final ResponseWriter out;
@@ -81,16 +73,14 @@ final class Exchange {
 
     /** {@code onEnd} runs when the whole response is written. */
     Exchange(
+            HttpGateway gateway,
             ChannelHandlerContext context,
             HttpApi api,
-            CallMemory memory,
-            Executor pool,
             Supplier<ResponseWriter.Framing> framing,
             Runnable onEnd) {
+        this.gateway = gateway;
         this.context = context;
         this.api = api;
-        this.memory = memory;
-        this.pool = pool;
         this.framing = framing;
         this.onEnd = onEnd;
         this.out = new ResponseWriter(context.alloc());
@@ -103,7 +93,7 @@ final class Exchange {
      *     are charged instead
      * @param connection the addresses and the certificate of the client
      */
-    void call(HttpRequest request, ByteString body, LocalClient client, Attributes connection) {
+    void call(HttpRequest request, ByteString body, Attributes connection) {
         bodyBytes = body.size();
         var translated = new AtomicReference<HttpApi.Call<?, ?>>();
         run(
@@ -114,22 +104,21 @@ final class Exchange {
                         releaseBody();
                         failure.ifPresent(this::failed);
                     } else {
-                        start(translated.get(), client, connection);
+                        start(translated.get(), connection);
                     }
                 });
     }
 
-    private <Q, A extends Message> void start(
-            HttpApi.Call<Q, A> call, LocalClient client, Attributes connection) {
+    private <Q, A extends Message> void start(HttpApi.Call<Q, A> call, Attributes connection) {
         var open = new OpenCall<>(call.responder());
         openCall = Optional.of(open);
-        open.call = Optional.of(client.start(call.request(), connection, open));
+        open.call = Optional.of(gateway.client.start(call.request(), connection, open));
         isBusy = false;
         advance();
     }
 
     private void releaseBody() {
-        memory.requests().release(bodyBytes);
+        gateway.memory.requests().release(bodyBytes);
         bodyBytes = 0;
     }
 
@@ -177,7 +166,7 @@ final class Exchange {
 
         private void count(long bytes) {
             unwrittenBytes.addAndGet(bytes);
-            memory.responses().pending(bytes);
+            gateway.memory.responses().pending(bytes);
         }
 
         @Override
@@ -218,7 +207,7 @@ final class Exchange {
         }
 
         private void writeEnd(Status status) {
-            Step last =
+            Runnable last =
                     status.getCode() == Code.OK_VALUE
                             ? () -> {}
                             : () -> responder.fail(status, out);
@@ -233,7 +222,7 @@ final class Exchange {
         }
     }
 
-    private void write(int bytes, Step step, boolean isLast) {
+    private void write(int bytes, Runnable step, boolean isLast) {
         run(
                 bytes,
                 step,
@@ -268,7 +257,7 @@ final class Exchange {
     }
 
     private void evictIfInTheWay() {
-        if (memory.responses().hasCapacity()) return;
+        if (gateway.memory.responses().hasCapacity()) return;
         var _ = context.close();
     }
 
@@ -288,13 +277,13 @@ final class Exchange {
      * Runs a step, in the thread pool if {@code bytes} is large. Then calls {@code then} on the
      * event loop, with the step's exception if it threw one.
      */
-    private void run(int bytes, Step step, Consumer<Optional<Throwable>> then) {
+    private void run(int bytes, Runnable step, Consumer<Optional<Throwable>> then) {
         isBusy = true;
         isInPool = bytes > INLINE_BYTES_MAX;
-        Executor there = isInPool ? pool : Runnable::run;
+        Executor there = isInPool ? gateway.pool : Runnable::run;
         Executor back = isInPool ? context.executor() : Runnable::run;
         var _ =
-                CompletableFuture.runAsync(() -> attempt(step), there)
+                CompletableFuture.runAsync(step, there)
                         .<Void>handleAsync(
                                 (_, failure) -> {
                                     isInPool = false;
@@ -309,14 +298,6 @@ final class Exchange {
 
     private static Status status(Code code, String message) {
         return Status.newBuilder().setCode(code.getNumber()).setMessage(message).build();
-    }
-
-    private static void attempt(Step step) {
-        try {
-            step.run();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 
     /** Frees all queued responses, and cancels the call if it is still running. */

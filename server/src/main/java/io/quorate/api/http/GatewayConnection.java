@@ -18,12 +18,9 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.quorate.api.LocalClient;
 import io.quorate.api.http.ResponseWriter.Framing;
-import io.quorate.call.memory.CallMemory;
 
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -45,12 +42,9 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int PIECE_BYTES = 1 << 10;
 
-    private final LocalClient client;
+    private final HttpGateway gateway;
     private final Attributes connection;
     private final Function<String, HttpApi> apiOfUri;
-    private final Uploads uploads;
-    private final CallMemory memory;
-    private final Executor pool;
     private ChannelHandlerContext context;
     private Optional<Future<?>> timer = Optional.empty();
 
@@ -74,18 +68,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private boolean isStopping;
 
     GatewayConnection(
-            LocalClient client,
-            Attributes connection,
-            Function<String, HttpApi> apiOfUri,
-            Uploads uploads,
-            CallMemory memory,
-            Executor pool) {
-        this.client = client;
+            HttpGateway gateway, Attributes connection, Function<String, HttpApi> apiOfUri) {
+        this.gateway = gateway;
         this.connection = connection;
         this.apiOfUri = apiOfUri;
-        this.uploads = uploads;
-        this.memory = memory;
-        this.pool = pool;
     }
 
     @Override
@@ -140,13 +126,13 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (!(part instanceof LastHttpContent)) return;
         stopTimer();
         ByteString whole = body.toByteString();
-        uploads.complete(whole.size());
+        gateway.uploads.complete(whole.size());
         body = ByteString.newOutput(PIECE_BYTES);
         isClosing |=
                 !HttpUtil.isKeepAlive(request)
                         || !isHttp11(request)
                         || request.method().equals(HttpMethod.HEAD);
-        begin().call(request, whole, client, connection);
+        begin().call(request, whole, connection);
     }
 
     private void admit(HttpRequest request) {
@@ -173,10 +159,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void append(ByteBuf piece) {
         byte[] bytes = ByteBufUtil.getBytes(piece);
         body.write(bytes, 0, bytes.length);
-        boolean fits = uploads.add(bytes.length);
+        boolean fits = gateway.uploads.add(bytes.length);
         checkSize(body.size());
         if (fits || body.size() <= PIECE_BYTES) return;
-        memory.requests().countRefusal();
+        gateway.memory.requests().countRefusal();
         throw new HttpRefusal(
                 HttpResponseStatus.TOO_MANY_REQUESTS,
                 "this member is overloaded (limit reached: bytes of requests)");
@@ -195,7 +181,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void dropBody() {
-        uploads.drop(body.size());
+        gateway.uploads.drop(body.size());
         body = ByteString.newOutput(PIECE_BYTES);
     }
 
@@ -206,8 +192,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         boolean hasBody = !request.method().equals(HttpMethod.HEAD);
         HttpApi api = apiOfUri.apply(request.uri());
         Supplier<Framing> framing = () -> new Framing(isChunked, !isClosing, hasBody);
-        exchange =
-                Optional.of(new Exchange(context, api, memory, pool, framing, this::afterResponse));
+        exchange = Optional.of(new Exchange(gateway, context, api, framing, this::afterResponse));
         return exchange.get();
     }
 

@@ -9,7 +9,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.quorate.api.LocalClient;
 import io.quorate.wire.AuthorizationHeader;
 
-import java.io.IOException;
 import java.util.Optional;
 
 /** Translates HTTP requests into gRPC calls, and their results back. May run on any thread. */
@@ -27,9 +26,9 @@ interface HttpApi {
         int WHOLE_BYTES_MAX = 16 << 20;
 
         /** Writes a response, or its next part. */
-        void respond(A response, ResponseWriter out) throws IOException;
+        void respond(A response, ResponseWriter out);
 
-        void fail(Status status, ResponseWriter out) throws IOException;
+        void fail(Status status, ResponseWriter out);
 
         /** Whether this responder can write a response of any size, in parts. */
         default boolean writesParts() {
@@ -65,5 +64,5 @@ interface HttpApi {
     Call<?, ?> translate(HttpRequest request, ByteString body);
 
     /** Writes the error response to an HTTP request refused before any service was called. */
-    void refuse(HttpRefusal why, ResponseWriter out) throws IOException;
+    void refuse(HttpRefusal why, ResponseWriter out);
 }

@@ -71,12 +71,12 @@ public final class HttpGateway {
     /** The event that tells a connection to answer its current request with an error. */
     record Stopped() {}
 
-    private final LocalClient client;
-    private final CallMemory memory;
-    private final Executor pool;
+    final LocalClient client;
+    final CallMemory memory;
+    final Executor pool;
+    final Uploads uploads;
     private final Hosts hosts;
     private final EtcdJsonApi etcd;
-    private final Uploads uploads;
     private final GatewaySlots slots;
 
     /** The connections not handed to the gRPC server, which this gateway must close itself. */
@@ -228,7 +228,7 @@ public final class HttpGateway {
         var keys = new KeyApi(host -> hosts.isOwn(host, connection.isEncrypted()));
         Attributes attributes = RemoteEnd.attributesOf(channel, connection);
         Function<String, HttpApi> apiOfUri = uri -> EtcdJsonApi.serves(uri) ? etcd : keys;
-        return () -> new GatewayConnection(client, attributes, apiOfUri, uploads, memory, pool);
+        return () -> new GatewayConnection(this, attributes, apiOfUri);
     }
 
     /** Detects dead clients, since HTTP/1.1 has no pings and a watching client sends nothing. */

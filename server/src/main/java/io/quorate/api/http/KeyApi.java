@@ -30,7 +30,6 @@ import io.quorate.v1.WatchRequest;
 import io.quorate.wire.GroupHeader;
 import io.quorate.wire.TokenText;
 
-import java.io.IOException;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -53,24 +52,17 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             Pattern.compile("/v1/(?:kv/([^/]+)/(.*)|(range|watch)/([^/]+))", Pattern.DOTALL);
 
     private static final Map<String, ConsistencyLevel> LEVELS =
-            Map.of(
-                    "linearizable",
-                    ConsistencyLevel.LINEARIZABLE,
-                    "session",
-                    ConsistencyLevel.SESSION,
-                    "bounded",
-                    ConsistencyLevel.BOUNDED,
-                    "eventual",
-                    ConsistencyLevel.EVENTUAL);
+            Map.ofEntries(
+                    Map.entry("linearizable", ConsistencyLevel.LINEARIZABLE),
+                    Map.entry("session", ConsistencyLevel.SESSION),
+                    Map.entry("bounded", ConsistencyLevel.BOUNDED),
+                    Map.entry("eventual", ConsistencyLevel.EVENTUAL));
 
     private static final Map<String, RangeContent> CONTENTS =
-            Map.of(
-                    "values",
-                    RangeContent.RANGE_CONTENT_UNSPECIFIED,
-                    "keys",
-                    RangeContent.RANGE_CONTENT_KEYS,
-                    "count",
-                    RangeContent.RANGE_CONTENT_COUNT);
+            Map.ofEntries(
+                    Map.entry("values", RangeContent.RANGE_CONTENT_UNSPECIFIED),
+                    Map.entry("keys", RangeContent.RANGE_CONTENT_KEYS),
+                    Map.entry("count", RangeContent.RANGE_CONTENT_COUNT));
 
     /** How often an idle watch sends a progress event, which keeps proxies from closing it. */
     private static final long PROGRESS_MILLIS = 15_000;
@@ -81,7 +73,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
     }
 
     @Override
-    public void refuse(HttpRefusal why, ResponseWriter out) throws IOException {
+    public void refuse(HttpRefusal why, ResponseWriter out) {
         KeyResponses.refuse(why, out);
     }
 

@@ -21,7 +21,6 @@ import io.quorate.v1.TxnResponse;
 import io.quorate.v1.WatchResponse;
 import io.quorate.wire.TokenText;
 
-import java.io.IOException;
 import java.util.Base64;
 
 final class KeyResponses {
@@ -52,19 +51,19 @@ final class KeyResponses {
         if (modRevision > 0) headers.set("ETag", "\"" + modRevision + "\"");
     }
 
-    static void refuse(HttpRefusal why, ResponseWriter out) throws IOException {
+    static void refuse(HttpRefusal why, ResponseWriter out) {
         ErrorReason reason =
                 switch (why.status().code()) {
                     case 429 -> ErrorReason.OVERLOADED;
                     case 503 -> ErrorReason.SHUTTING_DOWN;
                     default -> ErrorReason.ERROR_REASON_UNSPECIFIED;
                 };
-        why.addTo(error(why.status(), why.getMessage(), GrpcErrors.notDone(reason).build(), out));
+        ErrorDetail detail = NOT_DONE.toBuilder().setReason(reason).build();
+        why.addTo(error(why.status(), why.getMessage(), detail, out));
     }
 
     private static HttpHeaders error(
-            HttpResponseStatus status, String message, ErrorDetail detail, ResponseWriter out)
-            throws IOException {
+            HttpResponseStatus status, String message, ErrorDetail detail, ResponseWriter out) {
         HttpHeaders headers = out.begin(status, ResponseWriter.JSON);
         if (status.code() == 429 || status.code() == 503)
             headers.set("Retry-After", 1 + detail.getRetryAfterMs() / 1_000);
@@ -73,14 +72,12 @@ final class KeyResponses {
         return headers;
     }
 
-    private static void error(String message, ErrorDetail detail, ResponseWriter out)
-            throws IOException {
+    private static void error(String message, ErrorDetail detail, ResponseWriter out) {
         out.text("{\"message\":").string(message).text(",\"detail\":").json(detail).text("}\n");
     }
 
     /** Writes an error response. Only status 504 means that a write may have been done. */
-    private static void fail(Status status, boolean isWrite, ResponseWriter out)
-            throws IOException {
+    private static void fail(Status status, boolean isWrite, ResponseWriter out) {
         ErrorDetail detail = detail(status, isWrite);
         var http = HttpResponseStatus.valueOf(httpStatus(status, detail));
         error(http, status.getMessage(), detail, out);
@@ -122,14 +119,14 @@ final class KeyResponses {
     interface Read<A> extends HttpApi.Responder<A> {
 
         @Override
-        default void fail(Status status, ResponseWriter out) throws IOException {
+        default void fail(Status status, ResponseWriter out) {
             if (out.isStreaming()) out.abort();
             else KeyResponses.fail(status, false, out);
         }
     }
 
     /** Writes a key's value as raw bytes, or its siblings as JSON. */
-    private static void get(GetResponse found, ResponseWriter out) throws IOException {
+    private static void get(GetResponse found, ResponseWriter out) {
         HttpHeaders headers;
         if (found.hasKv()) {
             headers = out.begin(HttpResponseStatus.OK, "application/octet-stream");
@@ -151,7 +148,7 @@ final class KeyResponses {
         private String separator = "";
 
         @Override
-        public void respond(RangeResponse page, ResponseWriter out) throws IOException {
+        public void respond(RangeResponse page, ResponseWriter out) {
             if (!out.isStreaming()) {
                 out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
                 out.text("{\"kvs\":[");
@@ -178,13 +175,13 @@ final class KeyResponses {
     static final class Events implements Read<WatchResponse> {
 
         @Override
-        public void respond(WatchResponse batch, ResponseWriter out) throws IOException {
+        public void respond(WatchResponse batch, ResponseWriter out) {
             if (!out.isStreaming()) out.begin(HttpResponseStatus.OK, "text/event-stream");
             out.text("id: " + batch.getThrough() + "\ndata: ").json(batch).text("\n\n").stream();
         }
 
         @Override
-        public void fail(Status status, ResponseWriter out) throws IOException {
+        public void fail(Status status, ResponseWriter out) {
             if (!out.isStreaming()) {
                 KeyResponses.fail(status, false, out);
                 return;
@@ -197,21 +194,21 @@ final class KeyResponses {
     interface Write<A> extends HttpApi.Responder<A> {
 
         @Override
-        default void fail(Status status, ResponseWriter out) throws IOException {
+        default void fail(Status status, ResponseWriter out) {
             KeyResponses.fail(status, true, out);
         }
     }
 
-    private static void put(PutResponse done, ResponseWriter out) throws IOException {
+    private static void put(PutResponse done, ResponseWriter out) {
         tag(done(done, done.getHeader(), out), done.getHeader().getRevision());
     }
 
-    private static void delete(DeleteResponse done, ResponseWriter out) throws IOException {
+    private static void delete(DeleteResponse done, ResponseWriter out) {
         done(done, done.getHeader(), out);
     }
 
     /** Responds to a conditional write: as to a plain write if the condition held, else 412. */
-    private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
+    private static void conditional(TxnResponse txn, ResponseWriter out) {
         ResponseHeader header = txn.getHeader();
         if (!txn.getResult().getSucceeded()) {
             String why = "the key is not as the condition says; not done";
@@ -224,8 +221,7 @@ final class KeyResponses {
         }
     }
 
-    private static HttpHeaders done(Message response, ResponseHeader header, ResponseWriter out)
-            throws IOException {
+    private static HttpHeaders done(Message response, ResponseHeader header, ResponseWriter out) {
         HttpHeaders headers = out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
         out.json(response).text("\n");
         return describe(headers, header);

@@ -2,12 +2,14 @@ package io.quorate.api.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
@@ -23,7 +25,7 @@ final class RangeWriter {
     private int written;
     private boolean hasMoreParts;
 
-    void write(Etcd.RangeResponse range, ResponseWriter out) throws IOException {
+    void write(Etcd.RangeResponse range, ResponseWriter out) {
         if (!hasMoreParts) out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
         if (range.getSerializedSize() <= HttpApi.Responder.WHOLE_BYTES_MAX) {
             out.json(decoded(range));
@@ -39,7 +41,9 @@ final class RangeWriter {
             Mvcc.KeyValue kv =
                     written < range.getKvsCount()
                             ? range.getKvs(written)
-                            : Mvcc.KeyValue.parseFrom(encoded.get(written - range.getKvsCount()));
+                            : parse(
+                                    Mvcc.KeyValue.parser(),
+                                    encoded.get(written - range.getKvsCount()));
             out.text(written == 0 ? "" : ",").json(kv);
             bytes += kv.getSerializedSize();
         }
@@ -54,8 +58,16 @@ final class RangeWriter {
      * Parses a response again, to decode range results whose keys are still serialized as unknown
      * protobuf fields. This includes ranges inside a transaction.
      */
-    static Message decoded(Message response) throws IOException {
-        return response.getParserForType().parseFrom(response.toByteString());
+    static Message decoded(Message response) {
+        return parse(response.getParserForType(), response.toByteString());
+    }
+
+    private static <M> M parse(Parser<M> parser, ByteString wire) {
+        try {
+            return parser.parseFrom(wire);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     boolean hasMoreParts() {

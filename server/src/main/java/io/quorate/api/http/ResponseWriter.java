@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.HttpVersion;
 
 import java.io.IOException;
 import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.Optional;
 
@@ -101,9 +102,11 @@ final class ResponseWriter {
         return text('"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"');
     }
 
-    ResponseWriter json(MessageOrBuilder message) throws IOException {
+    ResponseWriter json(MessageOrBuilder message) {
         try (Writer out = new OutputStreamWriter(new ByteBufOutputStream(body()), UTF_8)) {
             PRINTER.appendTo(message, out);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
         return this;
     }
