@@ -6,15 +6,14 @@ import io.quorate.api.forward.LeaderForwarder;
 import java.util.List;
 import java.util.Optional;
 
-/** The gRPC services of one consensus group or ring at this node. Runs on the event loop. */
-public interface GroupCalls {
-
-    /** The group's gRPC services. The node refuses any method that is not among them. */
-    List<ServerServiceDefinition> services();
-
-    /** The forwarder of calls to the group's leader; empty for a ring, which has no leader. */
-    Optional<LeaderForwarder> forwarder();
-
-    /** Called when the group or node stops. Ends each stream after its pending responses. */
-    void stop();
-}
+/**
+ * The gRPC services of one consensus group or ring at this node. Runs on the event loop.
+ *
+ * @param services the node refuses any method that is not among them
+ * @param forwarder forwards calls to the group's leader; empty for a ring, which has no leader
+ * @param onStop runs when the group or node stops. Ends each stream after its pending responses
+ */
+public record GroupCalls(
+        List<ServerServiceDefinition> services,
+        Optional<LeaderForwarder> forwarder,
+        Runnable onStop) {}

@@ -11,7 +11,6 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,7 +32,7 @@ public final class LocalClient {
 
     private final EventLoop loop;
     private final List<ServerStreamTracer.Factory> tracerFactories;
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final Map<String, ServerMethodDefinition<?, ?>> methods;
 
     /**
      * @param services the gRPC services that the node offers to network clients
@@ -45,10 +44,7 @@ public final class LocalClient {
             List<ServerStreamTracer.Factory> tracerFactories) {
         this.loop = loop;
         this.tracerFactories = tracerFactories;
-        for (ServerServiceDefinition service : services) {
-            for (var method : service.getMethods())
-                methods.put(method.getMethodDescriptor().getFullMethodName(), method);
-        }
+        this.methods = Router.byName(services);
     }
 
     /** The loop on which calls must start. Any thread may ask. */
@@ -71,7 +67,7 @@ public final class LocalClient {
             Context.CancellableContext timed =
                     context.withDeadlineAfter(
                             request.timeoutNanos().getAsLong(), TimeUnit.NANOSECONDS, loop);
-            tracers.add(new TimerStopper(timed));
+            tracers.add(timerStopper(timed));
             context = timed;
         }
         var call =
@@ -98,18 +94,13 @@ public final class LocalClient {
         return tracers;
     }
 
-    /** Stops the timer of a call's deadline when the call ends. */
-    private static final class TimerStopper extends ServerStreamTracer {
-
-        private final Context.CancellableContext timed;
-
-        TimerStopper(Context.CancellableContext timed) {
-            this.timed = timed;
-        }
-
-        @Override
-        public void streamClosed(Status status) {
-            timed.close();
-        }
+    /** A tracer that stops the timer of a call's deadline when the call ends. */
+    private static ServerStreamTracer timerStopper(Context.CancellableContext timed) {
+        return new ServerStreamTracer() {
+            @Override
+            public void streamClosed(Status status) {
+                timed.close();
+            }
+        };
     }
 }

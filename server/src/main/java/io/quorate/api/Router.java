@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.MethodSpec.Target;
 import io.quorate.api.forward.LeaderForwarder;
@@ -38,13 +39,13 @@ public final class Router {
     /** What a request uses if it names no keyspace: the default one, always in group 1. */
     private static final List<String> ONLY_DEFAULT = List.of("");
 
-    private record Group(GroupCalls calls, Map<String, ServerCallHandler<?, ?>> handlers) {}
+    private record Group(GroupCalls calls, Map<String, ServerMethodDefinition<?, ?>> methods) {}
 
     private final Supplier<Directory> directory;
     private final KnownRights known;
     private final PeerDirectory peers;
     private final MemberForwarder members;
-    private final Map<String, ServerCallHandler<?, ?>> nodeHandlers;
+    private final Map<String, ServerMethodDefinition<?, ?>> nodeMethods;
     private final Map<GroupId, Group> groups = new HashMap<>();
 
     /**
@@ -61,32 +62,30 @@ public final class Router {
         this.known = known;
         this.peers = peers;
         this.members = members;
-        this.nodeHandlers = handlers(nodeServices);
+        this.nodeMethods = byName(nodeServices);
     }
 
-    /** The handlers of services, by the full names of their methods. */
-    private static Map<String, ServerCallHandler<?, ?>> handlers(
+    /** The methods of services, by their full names. */
+    static Map<String, ServerMethodDefinition<?, ?>> byName(
             List<ServerServiceDefinition> services) {
-        Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
         for (ServerServiceDefinition service : services) {
             for (var method : service.getMethods())
-                handlers.put(
-                        method.getMethodDescriptor().getFullMethodName(),
-                        method.getServerCallHandler());
+                methods.put(method.getMethodDescriptor().getFullMethodName(), method);
         }
-        return handlers;
+        return methods;
     }
 
     public void add(GroupId group, GroupCalls calls) {
-        groups.put(group, new Group(calls, handlers(calls.services())));
+        groups.put(group, new Group(calls, byName(calls.services())));
     }
 
     public void remove(GroupId group) {
-        groups.remove(group).calls().stop();
+        groups.remove(group).calls().onStop().run();
     }
 
     public void stop() {
-        groups.values().forEach(group -> group.calls().stop());
+        groups.values().forEach(group -> group.calls().onStop().run());
     }
 
     /** The group named in the headers, by default 1. Throws a gRPC error for an invalid number. */
@@ -194,7 +193,7 @@ public final class Router {
             return Optional.of(members.forward(call, headers, errors(group)));
         String name = spec.method().getFullMethodName();
         return forwarder(spec, group, headers)
-                .filter(_ -> hosted(group).handlers().containsKey(name))
+                .filter(_ -> hosted(group).methods().containsKey(name))
                 .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)));
     }
 
@@ -202,11 +201,11 @@ public final class Router {
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     <Q, A> ServerCallHandler<Q, A> handler(GroupId id, MethodDescriptor<Q, A> method) {
         String name = method.getFullMethodName();
-        ServerCallHandler<?, ?> handler =
+        ServerMethodDefinition<?, ?> served =
                 MethodSpecs.isOfGrpc(method)
-                        ? nodeHandlers.get(name)
-                        : hosted(id).handlers().get(name);
-        if (handler != null) return (ServerCallHandler<Q, A>) handler;
+                        ? nodeMethods.get(name)
+                        : hosted(id).methods().get(name);
+        if (served != null) return (ServerCallHandler<Q, A>) served.getServerCallHandler();
         if (directory.get().find(id).flatMap(KeyspaceLocation::ring).isEmpty())
             errors(id).requireFirstGroup();
         throw KeyspaceErrors.needsConsensus(name.substring(name.lastIndexOf('.') + 1));

@@ -44,14 +44,6 @@ public final class TestDispatcher {
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
                     .build();
 
-    private record Group(
-            List<ServerServiceDefinition> services, Optional<LeaderForwarder> forwarder)
-            implements GroupCalls {
-
-        @Override
-        public void stop() {}
-    }
-
     private TestDispatcher() {}
 
     /** The access control of a node whose users are off. */
@@ -83,7 +75,7 @@ public final class TestDispatcher {
                         TestPeers.directory(),
                         members,
                         List.of());
-        router.add(GroupId.FIRST, new Group(services, forwarder));
+        router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> {}));
         return new Dispatcher(checks, access, router);
     }
 

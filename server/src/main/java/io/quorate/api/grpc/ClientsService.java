@@ -17,15 +17,9 @@ import io.quorate.v1.RegisterClientResponse;
 import java.util.concurrent.TimeUnit;
 
 /** Registers clients whose writes take effect exactly once. */
-final class ClientsService extends ClientsGrpc.ClientsImplBase {
+record ClientsService(WriteSubmitter writes) implements ClientsGrpc.AsyncService {
 
     private static final long TTL_MS_DEFAULT = 600_000;
-
-    private final WriteSubmitter writes;
-
-    ClientsService(WriteSubmitter writes) {
-        this.writes = writes;
-    }
 
     @Override
     public void register(

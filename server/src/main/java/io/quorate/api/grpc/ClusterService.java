@@ -40,17 +40,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Describes this node and its cluster, and changes its members and its leader. */
-final class ClusterService extends ClusterGrpc.ClusterImplBase {
-
-    private final GroupContext group;
-    private final StatusBuilder description;
-    private final MembershipSafetyChecks checks;
-
-    ClusterService(GroupContext group, StatusBuilder description, MembershipSafetyChecks checks) {
-        this.group = group;
-        this.description = description;
-        this.checks = checks;
-    }
+record ClusterService(GroupContext group, StatusBuilder description, MembershipSafetyChecks checks)
+        implements ClusterGrpc.AsyncService {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {

@@ -14,12 +14,14 @@ import io.quorate.v1.GroupsGrpc;
 import io.quorate.v1.ListGroupsRequest;
 import io.quorate.v1.ListGroupsResponse;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -46,14 +48,10 @@ final class ClusterSurveyor {
     private final GrpcErrors failures;
     private int open;
 
-    ClusterSurveyor(
-            ServiceContext node,
-            ForwardingChannels channels,
-            GroupsService localService,
-            GrpcErrors failures) {
+    ClusterSurveyor(ServiceContext node, ForwardingChannels channels, GrpcErrors failures) {
         this.node = node;
         this.channels = channels;
-        this.localService = localService;
+        this.localService = new GroupsService(node.links(), node.localGroups());
         this.failures = failures;
     }
 
@@ -101,33 +99,23 @@ final class ClusterSurveyor {
         return older;
     }
 
+    /** Polls nodes. A response does not count if a different node answered at a peer's address. */
     private void round(Set<NodeId> nodes, Consumer<Map<NodeId, ListGroupsResponse>> then) {
-        Map<NodeId, CompletableFuture<ListGroupsResponse>> calls = new TreeMap<>();
+        Map<NodeId, ListGroupsResponse> responses = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
         for (var peer : node.links().reachable().entrySet()) {
-            if (nodes.contains(peer.getKey()))
-                calls.put(peer.getKey(), request(peer.getKey(), peer.getValue()));
+            NodeId id = peer.getKey();
+            Consumer<ListGroupsResponse> keep =
+                    response -> {
+                        if (response.getHeader().getNode().equals(id.name()))
+                            responses.put(id, response);
+                    };
+            if (nodes.contains(id)) calls.add(request(id, peer.getValue()).thenAccept(keep));
         }
         NodeId self = node.links().self().node();
-        if (nodes.contains(self))
-            calls.put(self, CompletableFuture.completedFuture(localService.list(Permit.NODE)));
-        var _ =
-                CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
-                        .whenComplete(
-                                (_, _) -> node.loop().execute(() -> then.accept(responses(calls))));
-    }
-
-    /** The successful responses, except where a different node answered at a peer's address. */
-    private static Map<NodeId, ListGroupsResponse> responses(
-            Map<NodeId, CompletableFuture<ListGroupsResponse>> calls) {
-        Map<NodeId, ListGroupsResponse> responses = new TreeMap<>();
-        calls.forEach(
-                (peer, call) -> {
-                    if (call.isCompletedExceptionally()) return;
-                    ListGroupsResponse response = call.resultNow();
-                    if (response.getHeader().getNode().equals(peer.name()))
-                        responses.put(peer, response);
-                });
-        return responses;
+        if (nodes.contains(self)) responses.put(self, localService.list(Permit.NODE));
+        var all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+        var _ = all.whenComplete((_, _) -> node.loop().execute(() -> then.accept(responses)));
     }
 
     private CompletableFuture<ListGroupsResponse> request(NodeId peer, String address) {

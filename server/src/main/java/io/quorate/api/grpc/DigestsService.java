@@ -17,13 +17,7 @@ import io.quorate.v1.DigestsGrpc;
 import io.quorate.v1.MemberDigest;
 
 /** Serves members' state digests, to reveal corruption and divergence. Runs on the event loop. */
-final class DigestsService extends DigestsGrpc.DigestsImplBase {
-
-    private final GroupContext context;
-
-    DigestsService(GroupContext context) {
-        this.context = context;
-    }
+record DigestsService(GroupContext context) implements DigestsGrpc.AsyncService {
 
     @Override
     public void compare(

@@ -1,6 +1,5 @@
 package io.quorate.api.grpc;
 
-import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -14,9 +13,12 @@ import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.kv.KvService;
 import io.quorate.api.kv.MultiTxns;
 import io.quorate.api.kv.Pipelines;
-import io.quorate.api.lock.ElectionsService;
 import io.quorate.api.lock.LockContext;
 import io.quorate.api.lock.LocksService;
+import io.quorate.api.ring.RingKeyspaceService;
+import io.quorate.api.ring.RingKvService;
+import io.quorate.api.ring.RingResponses;
+import io.quorate.api.ring.ServedRing;
 import io.quorate.api.users.AccountChanges;
 import io.quorate.api.users.AuthService;
 import io.quorate.api.users.RolesService;
@@ -30,7 +32,24 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Member;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.ClientsGrpc;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.DigestsGrpc;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.GroupsGrpc;
+import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.StandbyGrpc;
+import io.quorate.v1.TransactionsGrpc;
+import io.quorate.v1.UsersGrpc;
+import io.quorate.v1.WatchGrpc;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,18 +59,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-final class GroupServices implements GroupCalls {
+/** Assembles the services of one consensus group or ring. */
+final class GroupServices {
+
+    final GroupCalls calls;
+
+    /** The root user's account. Empty unless this is group 1. */
+    Optional<RootAccount> root = Optional.empty();
 
     private final ServiceContext node;
     private final GroupContext context;
-    private final Pipelines pipelines;
-    private final MaintenanceService maintenance;
-    private final KeyspacePlacement placement;
-    private final LeasesService leases;
-    private final LeaderForwarder leaderForwarder;
     private final StatusBuilder description;
-    private final List<BindableService> services = new ArrayList<>();
-    private Optional<RootAccount> root = Optional.empty();
 
     GroupServices(
             ServiceContext node,
@@ -66,11 +84,11 @@ final class GroupServices implements GroupCalls {
         Supplier<Optional<Member>> otherLeader = () -> node.links().otherLeader(group.engineView());
 
         description = new StatusBuilder(node.links(), context.headers(), group, local);
-        pipelines = new Pipelines(context, loop, node.memory());
-        maintenance = node.maintenance(this::withHeader, failures, group.snapshots(), () -> {});
-        placement = new KeyspacePlacement(node, group, failures);
-        leaderForwarder = new LeaderForwarder(channels, otherLeader, failures);
-        leases = new LeasesService(context, group.state());
+        var pipelines = new Pipelines(context, loop, node.memory());
+        var maintenance = node.maintenance(this::withHeader, failures, group.snapshots(), () -> {});
+        var placement = new KeyspacePlacement(node, group, failures);
+        var forwarder = new LeaderForwarder(channels, otherLeader, failures);
+        var leases = new LeasesService(context, group.state());
         var multiTxns =
                 new MultiTxns(
                         context,
@@ -78,40 +96,71 @@ final class GroupServices implements GroupCalls {
                         local::directory,
                         node.access().sync(),
                         local.txns());
-        var locks = new LockContext(context, group.watches(), System::nanoTime);
-        var groups = new GroupsService(node.links(), local);
-        var surveyor = new ClusterSurveyor(node, channels, groups, failures);
+        var locks = new LocksService(new LockContext(context, group.watches(), System::nanoTime));
+        var watches = new WatchService(context, group.watches(), node.memory().responses(), events);
+        var history = new HistoryService(context.writes(), local.firstState()::clusterVersion);
+        var surveyor = new ClusterSurveyor(node, channels, failures);
         var checks = new MembershipSafetyChecks(context, group, local, surveyor);
         var recovery = new RingRecovery(context, group, surveyor);
+        List<ServerServiceDefinition> services = new ArrayList<>();
         Collections.addAll(
                 services,
-                new KvService(context, pipelines, multiTxns),
-                new TransactionsService(context, group, local.txns()),
-                new KeyspacesService(context, placement, recovery),
-                new ClientsService(context.writes()),
-                new WatchService(context, group.watches(), node.memory().responses(), events),
-                leases,
-                new HistoryService(context.writes(), local.firstState()::clusterVersion),
-                new LocksService(locks),
-                new ElectionsService(locks),
-                new ClusterService(context, description, checks),
-                groups,
-                maintenance,
-                new DigestsService(context));
-        if (!group.id().isFirst()) return;
+                KvGrpc.bindService(new KvService(context, pipelines, multiTxns)),
+                TransactionsGrpc.bindService(new TransactionsService(context, group, local.txns())),
+                KeyspacesGrpc.bindService(new KeyspacesService(context, placement, recovery)),
+                ClientsGrpc.bindService(new ClientsService(context.writes())),
+                WatchGrpc.bindService(watches),
+                LeasesGrpc.bindService(leases),
+                HistoryGrpc.bindService(history),
+                LocksGrpc.bindService(locks),
+                ElectionsGrpc.bindService(locks),
+                ClusterGrpc.bindService(new ClusterService(context, description, checks)),
+                GroupsGrpc.bindService(new GroupsService(node.links(), local)),
+                MaintenanceGrpc.bindService(maintenance),
+                DigestsGrpc.bindService(new DigestsService(context)));
 
-        // Only the metadata group (group 1) gets the services below: users, roles, standby sites.
-        Function<Member, Optional<Channel>> dial =
-                leader -> channels.channelTo(leader.id(), leader.address());
-        var changes =
-                new AccountChanges(
-                        loop, context, node.access(), () -> otherLeader.get().flatMap(dial));
-        root = Optional.of(new RootAccount(changes));
-        var peerPorts = new PeerPortCheck(group, failures, surveyor);
-        services.add(new AuthService(changes, peerPorts, () -> group.header(context.headers())));
-        services.add(new UsersService(changes));
-        services.add(new RolesService(changes));
-        services.add(new StandbyService(context, description));
+        // Only the metadata group (group 1) gets these services: users, roles, standby sites.
+        if (group.id().isFirst()) {
+            Function<Member, Optional<Channel>> dial =
+                    leader -> channels.channelTo(leader.id(), leader.address());
+            var changes =
+                    new AccountChanges(
+                            loop, context, node.access(), () -> otherLeader.get().flatMap(dial));
+            root = Optional.of(new RootAccount(changes));
+            var peerPorts = new PeerPortCheck(group, failures, surveyor);
+            var auth = new AuthService(changes, peerPorts, () -> group.header(context.headers()));
+            services.add(AuthGrpc.bindService(auth));
+            services.add(UsersGrpc.bindService(new UsersService(changes)));
+            services.add(RolesGrpc.bindService(new RolesService(changes)));
+            services.add(StandbyGrpc.bindService(new StandbyService(context, description, local)));
+        }
+        Runnable stop =
+                () -> {
+                    forwarder.stop();
+                    pipelines.stop();
+                    maintenance.stop();
+                    leases.stop();
+                    placement.ended();
+                };
+        calls = new GroupCalls(services, Optional.of(forwarder), stop);
+    }
+
+    /** The services of a ring. Every member serves them, whether it is a replica or not. */
+    static GroupCalls ofRing(ServiceContext node, ServedRing ring, SnapshotSource snapshots) {
+        var headers =
+                new ResponseHeaders(
+                        node.links().self(), ring.id(), node.localGroups()::directory, ring::epoch);
+        var failures = new GrpcErrors(node.links().directory(), ring.id());
+        MaintenanceService.HeaderSource header =
+                (_, then) -> then.accept(headers.ofEpoch(ring.epoch()).build());
+        var maintenance = node.maintenance(header, failures, snapshots, ring::checkGivesSnapshots);
+        var replies = new RingResponses(ring, headers, failures);
+        List<ServerServiceDefinition> services =
+                List.of(
+                        new RingKvService(replies, node.memory(), node.calls()).bindService(),
+                        new RingKeyspaceService(ring, replies).bindService(),
+                        MaintenanceGrpc.bindService(maintenance));
+        return new GroupCalls(services, Optional.empty(), maintenance::stop);
     }
 
     private static GroupContext contextOf(ServiceContext node, ServedGroup group) {
@@ -146,29 +195,5 @@ final class GroupServices implements GroupCalls {
                 description::clientAddresses,
                 () -> node.localGroups().standby().fence().isPresent(),
                 () -> node.links().isRemoved() || node.lostDisk().isPresent());
-    }
-
-    /** The root user's account. Empty unless this is group 1. */
-    Optional<RootAccount> root() {
-        return root;
-    }
-
-    @Override
-    public List<ServerServiceDefinition> services() {
-        return services.stream().map(BindableService::bindService).toList();
-    }
-
-    @Override
-    public Optional<LeaderForwarder> forwarder() {
-        return Optional.of(leaderForwarder);
-    }
-
-    @Override
-    public void stop() {
-        leaderForwarder.stop();
-        pipelines.stop();
-        maintenance.stop();
-        leases.stop();
-        placement.ended();
     }
 }

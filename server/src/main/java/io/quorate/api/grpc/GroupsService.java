@@ -25,17 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /** The gRPC service that lists this node's groups. Runs on the event loop. */
-final class GroupsService extends GroupsGrpc.GroupsImplBase {
-
-    private final ResponseHeaders headers;
-    private final GrpcPeers peers;
-    private final LocalGroups localGroups;
-
-    GroupsService(GrpcPeers peers, LocalGroups localGroups) {
-        this.headers = new ResponseHeaders(peers.self());
-        this.peers = peers;
-        this.localGroups = localGroups;
-    }
+record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements GroupsGrpc.AsyncService {
 
     @Override
     public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> responses) {
@@ -46,6 +36,7 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
     ListGroupsResponse list(Permit permit) {
         List<ServedGroup> groups = localGroups.groups();
         ServedGroup first = groups.getFirst();
+        var headers = new ResponseHeaders(peers.self());
         var response = ListGroupsResponse.newBuilder().setHeader(first.header(headers));
         for (ServedGroup group : groups) {
             if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))

@@ -356,14 +356,14 @@ public final class GrpcServers {
         context.access().add(group.id(), group.state());
         if (group.id().isFirst()) context.access().follow(group.engineView());
         var services = new GroupServices(context, channels, events, group);
-        if (services.root().isPresent()) root = services.root();
-        groups.add(group.id(), services);
+        if (services.root.isPresent()) root = services.root;
+        groups.add(group.id(), services.calls);
         if (group.id().isFirst()) etcd.serve(services.forEtcd(group));
     }
 
     /** Starts serving a ring. Call on the event loop. */
     public void serve(ServedRing ring, SnapshotSource snapshots) {
-        groups.add(ring.id(), new RingServices(context, ring, snapshots));
+        groups.add(ring.id(), GroupServices.ofRing(context, ring, snapshots));
     }
 
     /** Stops serving a group that was deleted. Call on the event loop. */

@@ -17,15 +17,8 @@ import io.quorate.v1.SkipRevisionsResponse;
 import java.util.function.IntSupplier;
 
 /** Serves requests to compact old revisions and to advance the current revision. */
-final class HistoryService extends HistoryGrpc.HistoryImplBase {
-
-    private final WriteSubmitter writes;
-    private final IntSupplier clusterVersion;
-
-    HistoryService(WriteSubmitter writes, IntSupplier clusterVersion) {
-        this.writes = writes;
-        this.clusterVersion = clusterVersion;
-    }
+record HistoryService(WriteSubmitter writes, IntSupplier clusterVersion)
+        implements HistoryGrpc.AsyncService {
 
     @Override
     public void compact(CompactRequest request, StreamObserver<CompactResponse> responses) {

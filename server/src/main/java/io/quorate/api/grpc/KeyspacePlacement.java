@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.quorate.api.ring.RingKeyspaceService;
 import io.quorate.api.ring.RingRequests;
 import io.quorate.api.ring.ServedRing;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Observers;
@@ -99,7 +100,7 @@ final class KeyspacePlacement {
         for (NodeId member : group.engineView().members().ids()) {
             StoreCapacity capacity = peers.capacity(member);
             if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
-                throw KeyspaceErrors.noCapacity(capacity.explain(member));
+                throw ApiError.KEYSPACE_FULL.notDone(capacity.explain(member));
         }
         pendingCreations++;
         return Observers.of(

@@ -42,17 +42,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
-final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
-
-    private final GroupContext group;
-    private final KeyspacePlacement placement;
-    private final RingRecovery recovery;
-
-    KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRecovery recovery) {
-        this.group = group;
-        this.placement = placement;
-        this.recovery = recovery;
-    }
+record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRecovery recovery)
+        implements KeyspacesGrpc.AsyncService {
 
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {

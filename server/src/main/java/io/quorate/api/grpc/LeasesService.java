@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-final class LeasesService extends LeasesGrpc.LeasesImplBase {
+final class LeasesService implements LeasesGrpc.AsyncService {
 
     private final GroupContext group;
     private final KeyValueMachine state;

@@ -39,7 +39,7 @@ import java.util.function.LongSupplier;
  * Serves snapshots to clients that save backups, with a rate limit. Runs on the event loop; another
  * thread reads the disk.
  */
-final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+final class MaintenanceService implements MaintenanceGrpc.AsyncService {
 
     /** The most snapshots that clients may hold at once. Each keeps obsolete files on disk. */
     private static final int HELD_MAX = 2;

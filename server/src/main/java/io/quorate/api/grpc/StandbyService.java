@@ -31,17 +31,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Describes the sites, and starts a switchover or a promotion. Runs on the event loop. */
-final class StandbyService extends StandbyGrpc.StandbyImplBase {
-
-    private final GroupContext context;
-    private final StatusBuilder members;
-    private final LocalGroups localGroups;
-
-    StandbyService(GroupContext context, StatusBuilder members) {
-        this.context = context;
-        this.members = members;
-        this.localGroups = members.localGroups();
-    }
+record StandbyService(GroupContext context, StatusBuilder members, LocalGroups localGroups)
+        implements StandbyGrpc.AsyncService {
 
     @Override
     public void status(

@@ -18,20 +18,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Lists and pauses cross-group transactions. Runs on the event loop. */
-final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
+record TransactionsService(GroupContext context, ServedGroup group, TxnDriver txns)
+        implements TransactionsGrpc.AsyncService {
 
     /** Caps a pause of transactions, in case the backup that asked for the pause crashes. */
     private static final long PAUSE_MILLIS_MAX = 30_000;
-
-    private final GroupContext context;
-    private final ServedGroup group;
-    private final TxnDriver txns;
-
-    TransactionsService(GroupContext context, ServedGroup group, TxnDriver txns) {
-        this.context = context;
-        this.group = group;
-        this.txns = txns;
-    }
 
     @Override
     public void list(

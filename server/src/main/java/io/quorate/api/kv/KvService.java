@@ -38,7 +38,7 @@ import java.util.function.IntFunction;
  * Serves puts, gets, deletes, ranges and transactions, as single calls and in pipelines (streams of
  * batches). It checks the requests, and the replica answers them.
  */
-public final class KvService extends KvGrpc.KvImplBase {
+public final class KvService implements KvGrpc.AsyncService {
 
     private final GroupContext group;
     private final KvRequests requests;

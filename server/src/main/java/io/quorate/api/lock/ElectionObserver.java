@@ -69,7 +69,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
     private void publish(ResponseHeader seen, Optional<KeyVersion> first) {
         if (call.isCancelled()) return;
         long now = first.map(place -> place.version().modRevision()).orElse(0L);
-        if (now != publishedRevision) call.onNext(ElectionsService.response(seen, first));
+        if (now != publishedRevision) call.onNext(LocksService.response(seen, first));
         publishedRevision = now;
         KeySpan span =
                 first.map(place -> KeySpan.ofKey(queue.keyspace(), place.key()))

@@ -1,23 +1,49 @@
 package io.quorate.api.lock;
 
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.ViewReads;
+import io.quorate.api.group.WriteSubmitter;
+import io.quorate.auth.Permit;
+import io.quorate.auth.ReadGuard;
+import io.quorate.call.Requests;
+import io.quorate.call.WireKeys;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Outcome;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Payloads;
+import io.quorate.transport.Responses;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.CampaignResponse;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.Fence;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.ProclaimRequest;
+import io.quorate.v1.ProclaimResponse;
+import io.quorate.v1.ResignRequest;
+import io.quorate.v1.ResignResponse;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.UnlockRequest;
 import io.quorate.v1.UnlockResponse;
 
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
-/** Serves distributed locks, which clients get in the order of their requests. */
-public final class LocksService extends LocksGrpc.LocksImplBase {
-
-    private final LockContext context;
-
-    public LocksService(LockContext context) {
-        this.context = context;
-    }
+/**
+ * Serves distributed locks, which clients get in the order of their requests, and leader elections,
+ * which are locks whose holders publish a value.
+ */
+public record LocksService(LockContext context)
+        implements LocksGrpc.AsyncService, ElectionsGrpc.AsyncService {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> responses) {
@@ -26,10 +52,114 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> responses) {
-        context.dequeue(request.getFence(), responses, LocksService::unlocked);
+        dequeue(request.getFence(), responses, LocksService::unlocked);
     }
 
     private static UnlockResponse unlocked(ResponseHeader header, Boolean isReleased) {
         return UnlockResponse.newBuilder().setHeader(header).setReleased(isReleased).build();
+    }
+
+    /**
+     * Removes an entry from a lock's queue, and responds to the client.
+     *
+     * @param response builds the response, given its header and whether the entry existed
+     */
+    private <R> void dequeue(
+            Fence place,
+            StreamObserver<R> responses,
+            BiFunction<ResponseHeader, Boolean, R> response) {
+        Permit permit = Permit.ofCall().forLock();
+        BiFunction<Outcome, ReplicaPosition, R> respond =
+                (done, at) -> response.apply(header(done, at), LockCommands.dequeued(done));
+        IntConsumer submit =
+                keyspace -> {
+                    Command command = LockCommands.dequeue(keyspace, place);
+                    context.group().writes().command(permit, command, responses, respond);
+                };
+        context.group().names().resolve(place.getKeyspace(), responses, submit);
+    }
+
+    /** The response header for a command that may have changed a lock's queue of waiters. */
+    private ResponseHeader header(Outcome outcome, ReplicaPosition position) {
+        return context.group().headers().ofChange(position, LockCommands.txn(outcome).revision());
+    }
+
+    @Override
+    public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> responses) {
+        LockRequest lock =
+                LockRequest.newBuilder()
+                        .setContext(request.getContext())
+                        .setName(request.getName())
+                        .setLease(request.getLease())
+                        .setCreateRevision(request.getCreateRevision())
+                        .setWaitMs(request.getWaitMs())
+                        .build();
+        Optional<Bytes> value = Optional.of(Requests.bytes(request.getValue()));
+        new LockWaiter<>(context, lock, value, responses, LocksService::campaigned).begin();
+    }
+
+    private static CampaignResponse campaigned(LockResponse lock) {
+        return CampaignResponse.newBuilder()
+                .setHeader(lock.getHeader())
+                .setFence(lock.getFence())
+                .setElected(lock.getHeld())
+                .build();
+    }
+
+    @Override
+    public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
+        Fence place = request.getFence();
+        Permit permit = Permit.ofCall().forLock();
+        WriteSubmitter writes = context.group().writes();
+        UnaryOperator<Outcome> validate = done -> LockCommands.refuseUnlessProclaimed(place, done);
+        IntConsumer submit =
+                keyspace -> {
+                    Bytes value = Requests.bytes(request.getValue());
+                    Command command = LockCommands.proclaim(keyspace, place, value);
+                    writes.command(permit, command, responses, validate, this::proclaimed);
+                };
+        context.group().names().resolve(place.getKeyspace(), responses, submit);
+    }
+
+    private ProclaimResponse proclaimed(Outcome outcome, ReplicaPosition position) {
+        return ProclaimResponse.newBuilder().setHeader(header(outcome, position)).build();
+    }
+
+    @Override
+    public void resign(ResignRequest request, StreamObserver<ResignResponse> responses) {
+        dequeue(request.getFence(), responses, LocksService::resigned);
+    }
+
+    private static ResignResponse resigned(ResponseHeader header, Boolean isResigned) {
+        return ResignResponse.newBuilder().setHeader(header).setResigned(isResigned).build();
+    }
+
+    @Override
+    public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
+        Permit permit = Permit.ofCall();
+        ViewReads reads = context.group().reads();
+        BiConsumer<ResponseHeader, Optional<KeyVersion>> respond =
+                (header, first) -> Responses.send(responses, response(header, first));
+        IntConsumer read =
+                keyspace -> {
+                    LockQueue queue = LockQueue.of(request.getName()).in(keyspace);
+                    ReadGuard guard = permit.reading(queue::keysIn);
+                    reads.query(keyspace, guard, responses, queue::first, respond);
+                };
+        context.group().names().resolve(request.getContext().getKeyspace(), responses, read);
+    }
+
+    static LeaderResponse response(ResponseHeader header, Optional<KeyVersion> first) {
+        var response = LeaderResponse.newBuilder().setHeader(header);
+        first.map(place -> WireKeys.keyValue(Payloads.toWire(place.key()), place.version()))
+                .ifPresent(response::setLeader);
+        return response.build();
+    }
+
+    @Override
+    public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
+        var call = (ServerCallStreamObserver<LeaderResponse>) responses;
+        String keyspace = request.getContext().getKeyspace();
+        new ElectionObserver(LockQueue.of(request.getName()), call, context).begin(keyspace);
     }
 }

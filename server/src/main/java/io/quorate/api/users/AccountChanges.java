@@ -5,8 +5,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.group.GroupContext;
-import io.quorate.api.group.KeyspaceResolver;
-import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.Permit;
 import io.quorate.call.AccessErrors;
@@ -18,10 +16,10 @@ import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.access.Right;
 import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AccountsResponse;
@@ -164,17 +162,17 @@ public record AccountChanges(
      */
     void read(StreamObserver<?> call, BiConsumer<KeyValueMachine, ResponseHeader> then) {
         Permit permit = Permit.ofCall();
-        ReadLevel level = ReadLevel.LINEARIZABLE;
-        KeyspaceResolver.KeyspaceReader reader =
-                (state, position, _) -> {
+        var level = ReplicaInput.ReadLevel.LINEARIZABLE;
+        group.read(
+                level,
+                call,
+                (state, position) -> {
                     Access root = permit.authorize(state, user -> user.has(Right.ROOT));
-                    ResponseHeader header = level.header(group.headers(), position);
+                    ResponseHeader header = group.headers().ofRead(position, level);
                     if (!state.accounts().isEnabled())
                         Responses.fail(call, AccessErrors.of(AccountRefusal.USERS_OFF));
                     else if (root != Access.ALLOWED) Responses.fail(call, AccessErrors.of(root));
                     else Responses.checked(call, () -> then.accept(state, header));
-                };
-        KeyspaceResolver names = group.names();
-        names.read(level::read, Keyspaces.DEFAULT_NAME, names.failureCallback(call), reader);
+                });
     }
 }

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Signs users in, and turns authentication on and off. Runs on the event loop. */
-public final class AuthService extends AuthGrpc.AuthImplBase {
+public final class AuthService implements AuthGrpc.AsyncService {
 
     /** What has to hold in the cluster before authentication is turned on. */
     public interface Precondition {

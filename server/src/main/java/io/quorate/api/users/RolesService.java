@@ -25,16 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-public final class RolesService extends RolesGrpc.RolesImplBase {
+public record RolesService(AccountChanges changes) implements RolesGrpc.AsyncService {
 
     private static final String ALL_KEYSPACES = "*";
     private static final String RIGHT_PREFIX = "RIGHT_";
-
-    private final AccountChanges changes;
-
-    public RolesService(AccountChanges changes) {
-        this.changes = changes;
-    }
 
     @Override
     public void add(RoleRequest request, StreamObserver<AccountsResponse> call) {

@@ -21,13 +21,7 @@ import io.quorate.v1.UsersGrpc;
 
 import java.util.Comparator;
 
-public final class UsersService extends UsersGrpc.UsersImplBase {
-
-    private final AccountChanges changes;
-
-    public UsersService(AccountChanges changes) {
-        this.changes = changes;
-    }
+public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncService {
 
     @Override
     public void add(AddUserRequest request, StreamObserver<AccountsResponse> call) {

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** Validates watch requests. The group's shared {@code WatchHub} then sends the changes. */
-public final class WatchService extends WatchGrpc.WatchImplBase {
+public final class WatchService implements WatchGrpc.AsyncService {
 
     /**
      * Lets the etcd API ask a watch for a progress notification. The etcd API stores a callback
@@ -92,10 +92,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     }
 
     private static Keys keys(WatchRequest request, int keyspace) {
-        KeyRange range = request.getRange();
         return request.hasRange()
-                ? new Keys.Range(
-                        keyspace, Requests.bytes(range.getStart()), Requests.bytes(range.getEnd()))
+                ? Requests.range(keyspace, request.getRange())
                 : new Keys.One(keyspace, Requests.bytes(request.getKey()));
     }
 

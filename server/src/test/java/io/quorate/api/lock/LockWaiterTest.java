@@ -73,13 +73,13 @@ final class LockWaiterTest {
         served.advanceTime(1_000);
         Fence second = waiting.responses.getFirst().getFence();
         long before = second.getCreateRevision();
-        var elections = new ElectionsService(locking);
+
         var proclaimed = new FakeCall<ProclaimResponse>();
         var resigned = new FakeCall<ResignResponse>();
         var unlocked = new FakeCall<UnlockResponse>();
         served.turns.changesBehind = 100;
-        elections.proclaim(ProclaimRequest.newBuilder().setFence(held).build(), proclaimed);
-        elections.resign(ResignRequest.newBuilder().setFence(held).build(), resigned);
+        service.proclaim(ProclaimRequest.newBuilder().setFence(held).build(), proclaimed);
+        service.resign(ResignRequest.newBuilder().setFence(held).build(), resigned);
         service.unlock(UnlockRequest.newBuilder().setFence(second).build(), unlocked);
         served.settle();
         assertEquals(before + 1, proclaimed.responses.getFirst().getHeader().getRevision());
