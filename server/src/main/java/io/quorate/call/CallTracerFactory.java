@@ -47,26 +47,15 @@ public final class CallTracerFactory extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        return new Call(methods.getOrDefault(fullMethodName, Method.UNKNOWN));
-    }
-
-    private final class Call extends ServerStreamTracer {
-
-        private final Method method;
-        private final long startNanos = System.nanoTime();
-
-        Call(Method method) {
-            this.method = method;
-        }
-
-        @Override
-        public void streamClosed(Status status) {
-            listener.handled(
-                    method.service(),
-                    method.name(),
-                    method.shape(),
-                    status.getCode().name(),
-                    System.nanoTime() - startNanos);
-        }
+        Method method = methods.getOrDefault(fullMethodName, Method.UNKNOWN);
+        long startNanos = System.nanoTime();
+        return new ServerStreamTracer() {
+            @Override
+            public void streamClosed(Status status) {
+                String code = status.getCode().name();
+                long nanos = System.nanoTime() - startNanos;
+                listener.handled(method.service(), method.name(), method.shape(), code, nanos);
+            }
+        };
     }
 }

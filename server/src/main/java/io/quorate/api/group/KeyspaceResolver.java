@@ -145,7 +145,7 @@ public record KeyspaceResolver(
             String name,
             FailureCallback caller,
             KeyspaceReader then) {
-        new NamedRead(request, name, _ -> Optional.empty(), caller, then).post();
+        readNamed(request, name, _ -> Optional.empty(), caller, then);
     }
 
     /**
@@ -163,67 +163,52 @@ public record KeyspaceResolver(
                     if (guard.admits(state, keyspace, caller))
                         then.serve(state, position, keyspace);
                 };
-        new NamedRead(level::read, name, guard::keys, caller, ifAdmitted).post();
+        readNamed(level::read, name, guard::keys, caller, ifAdmitted);
     }
 
     /**
-     * A read in a keyspace that is given by name. If this node does not know the name, the name is
+     * Reads in a keyspace that is given by name. If this node does not know the name, the name is
      * looked up with a linearizable read, and the original read is retried once.
      */
-    private final class NamedRead implements ReadCallback {
+    private void readNamed(
+            Function<ReadCallback, ReplicaInput.Request> request,
+            String name,
+            IntFunction<Optional<KeySpan>> keys,
+            FailureCallback caller,
+            KeyspaceReader reader) {
+        var callback =
+                new ReadCallback() {
+                    private boolean isConfirmed;
 
-        private final Function<ReadCallback, ReplicaInput.Request> request;
-        private final String name;
-        private final IntFunction<Optional<KeySpan>> keys;
-        private final FailureCallback caller;
-        private final KeyspaceReader reader;
-        private boolean isConfirmed;
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        Optional<Integer> keyspace = find(name);
+                        if (keyspace.isPresent()) reader.serve(state, position, keyspace.get());
+                        else if (isConfirmed) caller.refused(notHere(name));
+                        else confirm(name, caller, _ -> retry());
+                    }
 
-        NamedRead(
-                Function<ReadCallback, ReplicaInput.Request> request,
-                String name,
-                IntFunction<Optional<KeySpan>> keys,
-                FailureCallback caller,
-                KeyspaceReader reader) {
-            this.keys = keys;
-            this.request = request;
-            this.name = name;
-            this.caller = caller;
-            this.reader = reader;
-        }
+                    @Override
+                    public Optional<KeySpan> keys() {
+                        return find(name).flatMap(keys::apply);
+                    }
 
-        void post() {
-            mailbox.accept(request.apply(this));
-        }
+                    private void retry() {
+                        isConfirmed = true;
+                        mailbox.accept(request.apply(this));
+                    }
 
-        @Override
-        public void serve(KeyValueMachine state, ReplicaPosition position) {
-            Optional<Integer> keyspace = find(name);
-            if (keyspace.isPresent()) reader.serve(state, position, keyspace.get());
-            else if (isConfirmed) caller.refused(notHere(name));
-            else confirm(name, caller, _ -> retry());
-        }
-
-        @Override
-        public Optional<KeySpan> keys() {
-            return find(name).flatMap(keys::apply);
-        }
-
-        private void retry() {
-            isConfirmed = true;
-            post();
-        }
-
-        /**
-         * Redirects the client if the keyspace belongs to another group, and otherwise reports the
-         * failure. Each group numbers its revisions separately, so a read sent to the wrong group
-         * may fail just because it asks for a revision of the right one.
-         */
-        @Override
-        public void failed(Failure why) {
-            if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
-            else caller.failed(why);
-        }
+                    // Redirects the client if the keyspace belongs to another group, and otherwise
+                    // reports the failure. Each group numbers its revisions separately, so a read
+                    // sent to the wrong group may fail just because it asks for a revision of the
+                    // right one.
+                    @Override
+                    public void failed(Failure why) {
+                        if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
+                        else caller.failed(why);
+                    }
+                };
+        mailbox.accept(request.apply(callback));
     }
 
     /** Reads in the keyspace with this id. Refuses the read if that keyspace was deleted. */

@@ -12,12 +12,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
-import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
-import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
@@ -50,8 +48,8 @@ public record MemoryLimiter(
         var limited = new LimitedCall<>(call, meter);
         ServerCall.Listener<Q> listener = next.startCall(limited, headers);
         return call.getMethodDescriptor().getType().clientSendsOneMessage()
-                ? new UnaryListener<>(listener, limited)
-                : new StreamListener<>(listener, limited);
+                ? limited.unaryListener(listener)
+                : limited.streamListener(listener);
     }
 
     private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
@@ -75,11 +73,45 @@ public record MemoryLimiter(
             meter.onMalformed(this::abort);
         }
 
-        /** Whether the request may be handled now. If not, the call has been refused. */
-        boolean begin() {
-            if (meter.isOverloaded()) refuse();
-            isStarted = !isRefused;
-            return isStarted;
+        /** The listener of a call with one request. It ignores all that a refused call sends. */
+        Listener<Q> unaryListener(Listener<Q> service) {
+            return new SimpleForwardingServerCallListener<>(service) {
+                @Override
+                public void onMessage(Q request) {
+                    if (!meter.hasDropped()) super.onMessage(request);
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (meter.isOverloaded()) refuse();
+                    isStarted = !isRefused;
+                    if (isStarted) super.onHalfClose();
+                }
+            };
+        }
+
+        /** The listener of a stream, which drops requests once the call is refused. */
+        Listener<Q> streamListener(Listener<Q> service) {
+            return new SimpleForwardingServerCallListener<>(service) {
+                @Override
+                public void onMessage(Q request) {
+                    // The stream's service accounts for the request's memory from now on.
+                    meter.release();
+                    if (!isRefused && !meter.hasDropped()) super.onMessage(request);
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (!isAborted) super.onHalfClose();
+                }
+
+                // Reports an aborted stream as canceled, so that the service frees its state.
+                @Override
+                public void onComplete() {
+                    if (isAborted) super.onCancel();
+                    else super.onComplete();
+                }
+            };
         }
 
         private void refuse() {
@@ -97,15 +129,6 @@ public record MemoryLimiter(
         private void end(StatusRuntimeException why) {
             close(why.getStatus(), why.getTrailers());
             isRefused = true;
-        }
-
-        /**
-         * Whether a stream's next request may be handled. Also releases the request's memory from
-         * this limiter's budget, because the stream's service accounts for that memory from now on.
-         */
-        boolean takeNext() {
-            meter.release();
-            return !isRefused && !meter.hasDropped();
         }
 
         @Override
@@ -156,62 +179,11 @@ public record MemoryLimiter(
                 : ResponseHeader.getDefaultInstance();
     }
 
+    /** Unlike in the table of errors, the code is that of a lack of memory. */
     private static StatusRuntimeException responseDropped(ResponseHeader receipt) {
         return GrpcErrors.status(
                 Code.RESOURCE_EXHAUSTED,
                 "the write is done; there is no memory for its answer",
-                ErrorDetail.newBuilder()
-                        .setReason(ErrorReason.ANSWER_NOT_KEPT)
-                        .setOutcome(OperationOutcome.DONE)
-                        .setReceipt(receipt));
-    }
-
-    /** Ignores everything that a refused call still sends. */
-    private static final class UnaryListener<Q> extends SimpleForwardingServerCallListener<Q> {
-
-        private final LimitedCall<Q, ?> call;
-
-        UnaryListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
-            super(listener);
-            this.call = call;
-        }
-
-        @Override
-        public void onMessage(Q request) {
-            if (!call.meter.hasDropped()) super.onMessage(request);
-        }
-
-        @Override
-        public void onHalfClose() {
-            if (call.begin()) super.onHalfClose();
-        }
-    }
-
-    /** The listener of a stream, which drops requests once the call is refused. */
-    private static final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
-
-        private final LimitedCall<Q, ?> call;
-
-        StreamListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
-            super(listener);
-            this.call = call;
-        }
-
-        @Override
-        public void onMessage(Q request) {
-            if (call.takeNext()) super.onMessage(request);
-        }
-
-        @Override
-        public void onHalfClose() {
-            if (!call.isAborted) super.onHalfClose();
-        }
-
-        /** Reports an aborted stream as canceled, so that the service frees the stream's state. */
-        @Override
-        public void onComplete() {
-            if (call.isAborted) super.onCancel();
-            else super.onComplete();
-        }
+                ApiError.ANSWER_NOT_KEPT.detail().setReceipt(receipt));
     }
 }
