@@ -22,17 +22,13 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.watch.WatchEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.LeaderHint;
-import io.quorate.v1.OperationOutcome;
-import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Translates failures, such as overload or no leader, to gRPC statuses with typed details. */
-public final class GrpcErrors {
+public record GrpcErrors(PeerDirectory directory, GroupId group) {
 
     /** How long a client should wait after it met a full queue or no leader, in milliseconds. */
     public static final long RETRY_AFTER_MS = 20;
@@ -42,19 +38,9 @@ public final class GrpcErrors {
     /** The longest message of a status, because headers have only 8 KiB. */
     private static final int MESSAGE_CHARACTERS_MAX = 400;
 
-    private final PeerDirectory directory;
-    private final GroupId group;
-    private final String ofGroup;
-
     /** Translates failures to gRPC errors for group 1 (the default) and for node-wide calls. */
     public GrpcErrors(PeerDirectory directory) {
         this(directory, GroupId.FIRST);
-    }
-
-    public GrpcErrors(PeerDirectory directory, GroupId group) {
-        this.directory = directory;
-        this.group = group;
-        this.ofGroup = group.isFirst() ? "" : " of group " + group.value();
     }
 
     /** Throws a gRPC error unless the call is for group 1. */
@@ -62,8 +48,8 @@ public final class GrpcErrors {
         if (!group.isFirst()) throw unsupported("only group 1 takes this request; not done");
     }
 
-    public GroupId group() {
-        return group;
+    private String ofGroup() {
+        return group.isFirst() ? "" : " of group " + group.value();
     }
 
     public StatusRuntimeException of(Failure failure) {
@@ -98,7 +84,7 @@ public final class GrpcErrors {
             case Failure.NotConfirmed _ ->
                     ApiError.NOT_CONFIRMED.notDone(
                             "no majority"
-                                    + ofGroup
+                                    + ofGroup()
                                     + " confirmed in time that the answer would be current");
             case Failure.FutureRevision future ->
                     futureRevision(future.revision(), future.newest());
@@ -263,11 +249,11 @@ public final class GrpcErrors {
 
     private StatusRuntimeException notLeader(Optional<NodeId> leader) {
         if (leader.isEmpty()) {
-            return ApiError.NO_LEADER.notDone("this member knows no leader" + ofGroup);
+            return ApiError.NO_LEADER.notDone("this member knows no leader" + ofGroup());
         }
         NodeId node = leader.get();
         return ApiError.NOT_LEADER.exception(
-                "this member is not the leader" + ofGroup + ", " + node + " is; not done",
+                "this member is not the leader" + ofGroup() + ", " + node + " is; not done",
                 detail -> detail.setLeader(hint(node)));
     }
 
@@ -296,10 +282,6 @@ public final class GrpcErrors {
                 detail);
     }
 
-    public static ErrorDetail.Builder notDone(ErrorReason reason) {
-        return ErrorDetail.newBuilder().setReason(reason).setOutcome(OperationOutcome.NOT_DONE);
-    }
-
     /**
      * Builds an error from an explicit code and detail. Errors normally come from the {@link
      * ApiError} table. Use this method only if an error must differ from its entry in that table.
@@ -325,32 +307,16 @@ public final class GrpcErrors {
         return message.substring(0, message.offsetByCodePoints(0, MESSAGE_CHARACTERS_MAX)) + "...";
     }
 
-    /**
-     * If the error means "the write was applied, but its result is lost", adds the write's response
-     * header, from which the client learns the revision.
-     */
-    public static StatusRuntimeException withReceipt(
-            StatusRuntimeException status, Supplier<ResponseHeader> receipt) {
-        ErrorDetail detail = detail(status);
-        if (detail.getOutcome() != OperationOutcome.DONE) return status;
-        return withDetail(status, detail.toBuilder().setReceipt(receipt.get()));
-    }
-
     public static StatusRuntimeException withDetail(
             StatusRuntimeException error, ErrorDetail.Builder detail) {
         return status(error.getStatus().getCode(), error.getStatus().getDescription(), detail);
     }
 
-    /** The wire form of a status that {@link #status} made. */
-    public static Status rpc(StatusRuntimeException status) {
+    /** The detail that was passed to {@link #status}. */
+    public static ErrorDetail detail(StatusRuntimeException status) {
         Status rpc = StatusProto.fromThrowable(status);
         if (rpc == null) throw new InvariantViolation("a failure without a detail: " + status);
-        return rpc;
-    }
-
-    /** The detail that was passed to {@link #status}. */
-    public static ErrorDetail detail(StatusRuntimeException error) {
-        return detail(rpc(error));
+        return detail(rpc);
     }
 
     public static ErrorDetail detail(Status rpc) {

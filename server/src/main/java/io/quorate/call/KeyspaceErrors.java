@@ -121,9 +121,4 @@ public final class KeyspaceErrors {
     public static StatusRuntimeException nodeRemoved() {
         return ApiError.NO_LEADER.notDone("this node was removed from the cluster");
     }
-
-    /** The error when a member lacks the file descriptors or memory for another group or ring. */
-    public static StatusRuntimeException noCapacity(String reason) {
-        return ApiError.KEYSPACE_FULL.notDone(reason);
-    }
 }

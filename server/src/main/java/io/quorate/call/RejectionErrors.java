@@ -10,13 +10,6 @@ public final class RejectionErrors {
 
     private RejectionErrors() {}
 
-    /** Converts a rejected command's reason to a gRPC error, and reports it to the listener. */
-    public static StatusRuntimeException status(Rejection objection, CallListener calls) {
-        StatusRuntimeException status = status(objection);
-        calls.commandRejected(GrpcErrors.detail(status).getReason().name());
-        return status;
-    }
-
     public static StatusRuntimeException status(Rejection objection) {
         return switch (objection) {
             case Rejection.TooManyKeys keys ->

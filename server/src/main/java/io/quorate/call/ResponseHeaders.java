@@ -11,24 +11,25 @@ import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResponseHeader;
-import io.quorate.v1.SessionGuarantee;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-public final class ResponseHeaders {
-
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
-    private final long clusterId;
-    private final String node;
-    private final GroupId group;
-    private final Supplier<Directory> directory;
-    private final LongSupplier epoch;
+/**
+ * Builds the response headers of one group or ring.
+ *
+ * @param directory the newest keyspace directory that this node has seen
+ * @param epoch how many restores and disaster failovers the group has had, as this node knows
+ */
+public record ResponseHeaders(
+        long clusterId,
+        String node,
+        GroupId group,
+        Supplier<Directory> directory,
+        LongSupplier epoch) {
 
     /**
      * Creates a header builder for group 1 that knows no other groups, and assumes that the cluster
@@ -38,17 +39,9 @@ public final class ResponseHeaders {
         this(self, GroupId.FIRST, () -> Directory.EMPTY, () -> 0);
     }
 
-    /**
-     * @param directory the newest keyspace directory that this node has seen
-     * @param epoch how many restores and disaster failovers the group has had, as this node knows
-     */
     public ResponseHeaders(
             LocalNodeInfo self, GroupId group, Supplier<Directory> directory, LongSupplier epoch) {
-        this.epoch = epoch;
-        this.directory = directory;
-        this.group = group;
-        this.clusterId = self.clusterId();
-        this.node = self.node().name();
+        this(self.clusterId(), self.node().name(), group, directory, epoch);
     }
 
     /** A group's number as sent in responses. Group 1 is sent as 0, which protobuf omits. */
@@ -68,10 +61,6 @@ public final class ResponseHeaders {
         return last.compareTo(group) < 0 ? group : last;
     }
 
-    public long clusterId() {
-        return clusterId;
-    }
-
     public ResponseHeader ofRead(ReplicaPosition position, ReplicaInput.ReadLevel level) {
         return of(position, position.revision())
                 .setLevel(
@@ -79,29 +68,6 @@ public final class ResponseHeaders {
                             case LINEARIZABLE -> ConsistencyLevel.LINEARIZABLE;
                             case EVENTUAL -> ConsistencyLevel.EVENTUAL;
                         })
-                .build();
-    }
-
-    public ResponseHeader ofReadAt(ReplicaPosition position, long revision) {
-        return of(position, revision).setLevel(ConsistencyLevel.AT_REVISION).build();
-    }
-
-    /** The header for a session's read, with the session's new token. */
-    public ResponseHeader ofSession(
-            ReplicaPosition position, SessionTokenState token, List<SessionGuarantee> guarantees) {
-        return of(position, position.revision())
-                .setLevel(ConsistencyLevel.SESSION)
-                .addAllGuarantees(guarantees)
-                .setSessionToken(token.afterRead(position.reached()))
-                .build();
-    }
-
-    /** The header for a bounded-staleness read. Staleness is rounded up to milliseconds. */
-    public ResponseHeader ofBounded(ReplicaPosition position) {
-        long millis = Math.ceilDiv(position.stalenessNanos(), NANOS_PER_MILLI);
-        return of(position, position.revision())
-                .setLevel(ConsistencyLevel.BOUNDED)
-                .setStalenessMs(millis)
                 .build();
     }
 
@@ -183,12 +149,8 @@ public final class ResponseHeaders {
         return header.build();
     }
 
-    /** The header for a watch response, with the last revision that this node has applied. */
-    public ResponseHeader ofWatch(ReplicaPosition position) {
-        return of(position, position.revision()).build();
-    }
-
-    private ResponseHeader.Builder of(ReplicaPosition position, long revision) {
+    /** A header that still lacks its consistency level and session token. */
+    public ResponseHeader.Builder of(ReplicaPosition position, long revision) {
         return ofEpoch(position.epoch()).setTerm(position.term()).setRevision(revision);
     }
 

@@ -186,14 +186,9 @@ public final class SessionTokenState {
 
     /** The minimum epoch and revision for a read with these guarantees; an empty list means all. */
     public Floor requiredFloor(Collection<SessionGuarantee> guarantees) {
-        long revision = 0;
-        if (includes(guarantees, SessionGuarantee.READ_YOUR_WRITES)) {
-            revision = Math.max(revision, writeFloor);
-        }
-        if (includes(guarantees, SessionGuarantee.MONOTONIC_READS)) {
-            revision = Math.max(revision, readFloor);
-        }
-        return new Floor(epoch, revision);
+        long written = includes(guarantees, SessionGuarantee.READ_YOUR_WRITES) ? writeFloor : 0;
+        long read = includes(guarantees, SessionGuarantee.MONOTONIC_READS) ? readFloor : 0;
+        return new Floor(epoch, Math.max(written, read));
     }
 
     private static boolean includes(Collection<SessionGuarantee> guarantees, SessionGuarantee one) {
@@ -297,7 +292,7 @@ public final class SessionTokenState {
                 && floors.getEpoch() == 0;
     }
 
-    ByteString afterRead(Floor observed) {
+    public ByteString afterRead(Floor observed) {
         return sealed(with(observed, Math.max(readFloor, observed.revision()), writeFloor));
     }
 

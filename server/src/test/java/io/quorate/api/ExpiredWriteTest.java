@@ -83,8 +83,7 @@ final class ExpiredWriteTest {
                         StatusRuntimeException.class,
                         () -> within(9).put(PutRequest.getDefaultInstance()));
 
-        assertEquals(
-                OperationOutcome.NOT_DONE, GrpcErrors.detail(GrpcErrors.rpc(refusal)).getOutcome());
+        assertEquals(OperationOutcome.NOT_DONE, GrpcErrors.detail(refusal).getOutcome());
         assertEquals(0, served.get());
     }
 

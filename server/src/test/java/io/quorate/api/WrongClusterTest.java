@@ -101,7 +101,7 @@ class WrongClusterTest {
         @Override
         public void close(Status status, Metadata trailers) {
             var refused = status.asRuntimeException(trailers);
-            refusal = Optional.of(GrpcErrors.detail(GrpcErrors.rpc(refused)));
+            refusal = Optional.of(GrpcErrors.detail(refused));
         }
 
         @Override

@@ -282,7 +282,7 @@ final class GroupCallsTest {
     }
 
     private static ErrorDetail refusal(Executable call) {
-        return GrpcErrors.detail(GrpcErrors.rpc(assertThrows(StatusRuntimeException.class, call)));
+        return GrpcErrors.detail(assertThrows(StatusRuntimeException.class, call));
     }
 
     private static void assertRefused(ErrorReason reason, Executable call) {

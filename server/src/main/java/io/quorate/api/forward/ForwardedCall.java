@@ -16,6 +16,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
 import io.quorate.wire.GroupHeader;
 
 import java.util.Optional;
@@ -171,20 +172,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private void ended(Status status, Metadata trailers) {
         connectTimer.cancel(false);
         if (status.isOk() && earlyEndCause.isPresent()) {
-            refuse(failures.of(earlyEndCause.get()));
+            Responses.refuse(client, failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
             // The leader says this node was removed from the cluster, so send the client elsewhere.
-            refuse(unreachable.get());
+            Responses.refuse(client, unreachable.get());
         } else if (status.isOk() || isTyped(status, trailers)) {
             client.close(status, trailers);
         } else {
-            refusal(status)
-                    .ifPresentOrElse(this::refuse, () -> client.close(status, new Metadata()));
+            Responses.refuse(client, refusal(status));
         }
-    }
-
-    private void refuse(StatusRuntimeException why) {
-        client.close(why.getStatus(), why.getTrailers());
     }
 
     private static boolean isTyped(Status status, Metadata trailers) {
@@ -193,16 +189,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The error for a forwarded call that the leader has not answered. Empty for a stream that
-     * reached the leader, so that its gRPC status is passed on unchanged. That stream's pending
-     * operations may have taken effect, but an API error would tell the client that none did.
+     * The error for a forwarded call that the leader has not answered. A stream that reached the
+     * leader gets its gRPC status unchanged. That stream's pending operations may have taken
+     * effect, but an API error would tell the client that none did.
      */
-    private Optional<StatusRuntimeException> refusal(Status status) {
+    private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
-        if (!sendTracer.wasSent || isOlderRelease) return Optional.of(unreachable.get());
-        if (!isUnary()) return Optional.empty();
+        if (!sendTracer.wasSent || isOlderRelease) return unreachable.get();
+        if (!isUnary()) return status.asRuntimeException();
         String lost = "this member has handed the request on to " + target.leader();
-        return Optional.of(failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer")));
+        return failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer"));
     }
 
     private final class ResponseListener extends ClientCall.Listener<A> {

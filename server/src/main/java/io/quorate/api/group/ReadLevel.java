@@ -115,7 +115,7 @@ public sealed interface ReadLevel {
 
         @Override
         public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
-            return headers.ofReadAt(position, revision);
+            return headers.of(position, revision).setLevel(ConsistencyLevel.AT_REVISION).build();
         }
     }
 
@@ -157,7 +157,11 @@ public sealed interface ReadLevel {
 
         @Override
         public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
-            return headers.ofSession(position, token, guarantees);
+            return headers.of(position, position.revision())
+                    .setLevel(ConsistencyLevel.SESSION)
+                    .addAllGuarantees(guarantees)
+                    .setSessionToken(token.afterRead(position.reached()))
+                    .build();
         }
     }
 
@@ -166,6 +170,8 @@ public sealed interface ReadLevel {
 
         /** The largest staleness bound, one day. Beyond it, clients can use eventual reads. */
         private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
+        private static final long NANOS_PER_MILLI = 1_000_000;
 
         private static Bounded of(RequestContext context) {
             long millis = context.getMaxStalenessMs();
@@ -182,7 +188,10 @@ public sealed interface ReadLevel {
 
         @Override
         public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
-            return headers.ofBounded(position);
+            return headers.of(position, position.revision())
+                    .setLevel(ConsistencyLevel.BOUNDED)
+                    .setStalenessMs(Math.ceilDiv(position.stalenessNanos(), NANOS_PER_MILLI))
+                    .build();
         }
     }
 }

@@ -22,6 +22,8 @@ import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
 import io.quorate.transport.Responses;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.concurrent.TimeUnit;
@@ -97,8 +99,12 @@ public record WriteSubmitter(
      * with the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
-        StatusRuntimeException status = RejectionErrors.status(rejection, calls);
-        return GrpcErrors.withReceipt(status, () -> headers.ofChange(position));
+        StatusRuntimeException status = RejectionErrors.status(rejection);
+        ErrorDetail detail = GrpcErrors.detail(status);
+        calls.commandRejected(detail.getReason().name());
+        if (detail.getOutcome() != OperationOutcome.DONE) return status;
+        ResponseHeader receipt = headers.ofChange(position);
+        return GrpcErrors.withDetail(status, detail.toBuilder().setReceipt(receipt));
     }
 
     private <T> ReplicaInput.Write toInput(

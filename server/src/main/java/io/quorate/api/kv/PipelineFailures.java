@@ -1,7 +1,5 @@
 package io.quorate.api.kv;
 
-import com.google.rpc.Status;
-
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
@@ -74,10 +72,9 @@ public final class PipelineFailures {
     }
 
     public static PipelineFailure of(StatusRuntimeException status) {
-        Status rpc = GrpcErrors.rpc(status);
         return PipelineFailure.newBuilder()
-                .setDetail(GrpcErrors.detail(rpc))
-                .setMessage(rpc.getMessage())
+                .setDetail(GrpcErrors.detail(status))
+                .setMessage(status.getStatus().getDescription())
                 .build();
     }
 

@@ -1,7 +1,5 @@
 package io.quorate.api.lock;
 
-import com.google.rpc.Status;
-
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.call.GrpcErrors;
@@ -33,13 +31,12 @@ final class EnqueuedCall {
 
     /** The error to return: "outcome unknown" if the client may still be in the lock's queue. */
     private static StatusRuntimeException toClientStatus(StatusRuntimeException why) {
-        Status rpc = GrpcErrors.rpc(why);
-        ErrorDetail detail = GrpcErrors.detail(rpc);
+        ErrorDetail detail = GrpcErrors.detail(why);
         boolean isGone =
                 detail.getReason() == ErrorReason.FENCE_STALE
                         || detail.getReason() == ErrorReason.KEYSPACE_NOT_FOUND;
         if (isGone) return why;
-        String message = rpc.getMessage();
+        String message = why.getStatus().getDescription();
         boolean saysNotDone = message.endsWith(NOT_DONE);
         int end = message.length() - (saysNotDone ? NOT_DONE.length() : 0);
         return GrpcErrors.status(

@@ -35,15 +35,11 @@ import java.util.stream.Stream;
 public record RingKeyspaceService(ServedRing ring, RingResponses replies)
         implements BindableService {
 
-    /** A quorum keyspace as protobuf, with the key and byte counts of this node's replica. */
-    public static Keyspace toWire(ServedRing held) {
-        return toWire(held, held.keyspace().with(held.limits().get()), Optional.empty());
-    }
-
     /**
-     * The protobuf description of a quorum keyspace. The caller passes the limits and the replica
-     * set that group 1, the metadata group, has just applied. This node's replica of the keyspace
-     * learns those values only a moment later.
+     * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
+     * replica. The caller passes the limits and the replica set that group 1, the metadata group,
+     * has just applied. This node's replica of the keyspace learns those values only a moment
+     * later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
@@ -119,7 +115,9 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
     private void describe(DescribeKeyspaceRequest request, StreamObserver<KeyspaceResponse> call) {
         ring.checkName(request.getName());
         var response = KeyspaceResponse.newBuilder().setHeader(replies.header());
-        Responses.send(call, response.setKeyspace(toWire(ring)).build());
+        Keyspace keyspace =
+                toWire(ring, ring.keyspace().with(ring.limits().get()), Optional.empty());
+        Responses.send(call, response.setKeyspace(keyspace).build());
     }
 
     private void repair(

@@ -139,7 +139,7 @@ final class WatchStream implements WatchSink {
         var position = new ReplicaPosition(batch.term(), new Floor(epoch, batch.revision()));
         var response =
                 WatchResponse.newBuilder()
-                        .setHeader(group.headers().ofWatch(position))
+                        .setHeader(group.headers().of(position, batch.revision()))
                         .setThrough(batch.through())
                         .setKeyspaceCreatedRevision(keyspaceCreated);
         for (KeyEvent event : batch.events()) response.addEvents(service.events.of(event));

@@ -86,7 +86,7 @@ final class ForwardedCallTest {
                     relay.onHalfClose();
                     fromLeader.onClose(ofLeader.getStatus(), ofLeader.getTrailers());
                 });
-        return GrpcErrors.detail(GrpcErrors.rpc(ends.getFirst())).getReason();
+        return GrpcErrors.detail(ends.getFirst()).getReason();
     }
 
     private void assertAfterARequest(

@@ -191,7 +191,7 @@ final class LeaderForwarderTest {
 
     private void assertIsRefused(ErrorReason reason) throws InterruptedException {
         var why = (StatusRuntimeException) next();
-        assertEquals(reason, GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
+        assertEquals(reason, GrpcErrors.detail(why).getReason());
     }
 
     private StreamObserver<PipelineRequest> open() {

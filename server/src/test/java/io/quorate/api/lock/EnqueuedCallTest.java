@@ -2,7 +2,7 @@ package io.quorate.api.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.RejectionErrors;
@@ -45,7 +45,7 @@ final class EnqueuedCallTest {
     void aPlaceThatStaysIsNotCalledNotDone() {
         var failures = new GrpcErrors(TestPeers.directory());
         place.onError(failures.of(new Failure.NotLeader(Optional.empty())));
-        var failure = GrpcErrors.rpc((StatusRuntimeException) told.getFirst());
+        var failure = StatusProto.fromThrowable(told.getFirst());
         assertEquals(ErrorReason.NO_LEADER, GrpcErrors.detail(failure).getReason());
         assertEquals(OperationOutcome.UNKNOWN, GrpcErrors.detail(failure).getOutcome());
         assertEquals(
@@ -56,7 +56,7 @@ final class EnqueuedCallTest {
     @Test
     void aPlaceThatIsGoneIsLost() {
         place.onError(RejectionErrors.status(new Rejection.StaleFence(7, 0)));
-        var failure = GrpcErrors.rpc((StatusRuntimeException) told.getFirst());
+        var failure = StatusProto.fromThrowable(told.getFirst());
         assertEquals(OperationOutcome.NOT_DONE, GrpcErrors.detail(failure).getOutcome());
     }
 }

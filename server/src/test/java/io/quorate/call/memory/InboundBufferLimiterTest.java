@@ -121,8 +121,7 @@ final class InboundBufferLimiterTest {
         int responses = 0;
         for (int i = 0; i < 2 * STREAMS; i++) {
             if (atClients.take() instanceof StatusRuntimeException why) {
-                assertEquals(
-                        ErrorReason.OVERLOADED, GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
+                assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(why).getReason());
             } else {
                 responses++;
             }

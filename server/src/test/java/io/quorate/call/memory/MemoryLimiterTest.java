@@ -146,7 +146,7 @@ final class MemoryLimiterTest {
         StreamObserver<KeepLeaseRequest> requests = open();
         requests.onNext(request(1, 2 * BYTES_MAX));
         var why = (StatusRuntimeException) next();
-        assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
+        assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(why).getReason());
         assertEquals(1, memory.requests().refused());
     }
 
@@ -159,7 +159,7 @@ final class MemoryLimiterTest {
 
         assertEquals(small.getName(), locks.lock(small).getFence().getKey());
         var why = assertThrows(StatusRuntimeException.class, () -> locks.lock(large));
-        assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
+        assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(why).getReason());
     }
 
     @Test
@@ -169,7 +169,7 @@ final class MemoryLimiterTest {
         var request = LockRequest.newBuilder().setName(name).build();
         var locks = LocksGrpc.newBlockingStub(channel);
         var why = assertThrows(StatusRuntimeException.class, () -> locks.lock(request));
-        ErrorDetail detail = GrpcErrors.detail(GrpcErrors.rpc(why));
+        ErrorDetail detail = GrpcErrors.detail(why);
         assertEquals(OperationOutcome.DONE, detail.getOutcome());
         assertEquals(7, detail.getReceipt().getRevision());
     }
