@@ -3,8 +3,6 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -67,12 +65,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** The text, if the bytes are valid UTF-8. */
     public Optional<String> text() {
-        try {
-            var decoder = StandardCharsets.UTF_8.newDecoder();
-            return Optional.of(decoder.decode(bytes.asReadOnlyByteBuffer()).toString());
-        } catch (CharacterCodingException notText) {
-            return Optional.empty();
-        }
+        return bytes.isValidUtf8() ? Optional.of(bytes.toStringUtf8()) : Optional.empty();
     }
 
     /**
@@ -108,10 +101,7 @@ public final class Bytes implements Comparable<Bytes> {
     @Override
     public String toString() {
         int shown = Math.min(size(), 32);
-        ByteBuffer head = bytes.substring(0, shown).asReadOnlyByteBuffer();
-        byte[] array = new byte[shown];
-        head.get(array);
-        String hex = HexFormat.of().formatHex(array);
+        String hex = HexFormat.of().formatHex(bytes.substring(0, shown).toByteArray());
         return shown == size() ? hex : hex + "...(" + size() + " bytes)";
     }
 }
