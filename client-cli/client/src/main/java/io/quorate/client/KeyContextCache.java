@@ -2,12 +2,10 @@ package io.quorate.client;
 
 import io.quorate.client.core.Reason;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** Caches the latest causal context of each key that a session has used recently. Thread-safe. */
@@ -21,15 +19,13 @@ final class KeyContextCache {
 
     private record Place(String keyspace, Bytes key) {}
 
-    private record Known(int ring, KeyContext context) {}
+    /**
+     * @param isShownSince whether a range read has returned the key since its causal context was
+     *     cached. If so, the session may have seen newer values than the context covers
+     */
+    private record Known(int ring, KeyContext context, boolean isShownSince) {}
 
     private final Map<Place, Known> contexts = new LinkedHashMap<>();
-
-    /**
-     * The keys that a range read has returned since their causal context was cached. For these
-     * keys, the session may have seen newer values than the cached context covers.
-     */
-    private final Set<Place> shownSince = new HashSet<>();
 
     synchronized KeyContext of(String keyspace, Bytes key) {
         Known known = contexts.get(new Place(keyspace, key));
@@ -42,20 +38,17 @@ final class KeyContextCache {
      * fresh context first.
      */
     synchronized KeyContext toDelete(String keyspace, Bytes key) {
-        return shownSince.contains(new Place(keyspace, key)) ? KeyContext.NONE : of(keyspace, key);
+        Known known = contexts.get(new Place(keyspace, key));
+        return known == null || known.isShownSince() ? KeyContext.NONE : known.context();
     }
 
     synchronized void shown(String keyspace, List<KeyValue> range) {
         if (contexts.isEmpty()) return;
-        range.stream()
-                .map(kv -> new Place(keyspace, kv.key()))
-                .filter(contexts::containsKey)
-                .forEach(shownSince::add);
-    }
-
-    private synchronized void remove(Place gone) {
-        contexts.remove(gone);
-        shownSince.remove(gone);
+        for (KeyValue kv : range) {
+            contexts.computeIfPresent(
+                    new Place(keyspace, kv.key()),
+                    (place, known) -> new Known(known.ring(), known.context(), true));
+        }
     }
 
     /**
@@ -64,14 +57,14 @@ final class KeyContextCache {
      */
     private synchronized void removeUnlessIn(Optional<Integer> group, Place place) {
         Known known = contexts.get(place);
-        if (known != null && !group.equals(Optional.of(known.ring()))) remove(place);
+        if (known != null && !group.equals(Optional.of(known.ring()))) contexts.remove(place);
     }
 
     private synchronized void record(Place place, Header response) {
-        remove(place);
+        contexts.remove(place);
         if (response.context().equals(KeyContext.NONE)) return;
-        contexts.put(place, new Known(response.group(), response.context()));
-        if (contexts.size() > KEYS_MAX) remove(contexts.keySet().iterator().next());
+        contexts.put(place, new Known(response.group(), response.context(), false));
+        if (contexts.size() > KEYS_MAX) contexts.remove(contexts.keySet().iterator().next());
     }
 
     /**
