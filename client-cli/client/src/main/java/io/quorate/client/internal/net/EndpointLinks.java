@@ -74,6 +74,6 @@ public final class EndpointLinks {
     }
 
     void close() {
-        for (Link link : all) link.close();
+        for (Link link : all) link.channel().shutdownNow();
     }
 }

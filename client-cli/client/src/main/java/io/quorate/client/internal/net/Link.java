@@ -16,7 +16,6 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
 import io.quorate.client.core.Sent;
-import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.wire.Address;
@@ -73,7 +72,6 @@ public final class Link {
 
     private final ManagedChannel channel;
     private final Multiplexer multiplexer;
-    private final boolean hasInterceptors;
     private final Endpoint endpoint;
     private final EndpointName name;
     private final Optional<PlainTextGuard> guard;
@@ -120,8 +118,7 @@ public final class Link {
                         .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();
         this.lastResetNanos = nowNanos - reconnectIntervalNanos;
-        this.multiplexer = new Multiplexer(channel, links.loop);
-        this.hasInterceptors = !links.interceptors.isEmpty();
+        this.multiplexer = new Multiplexer(channel, links.loop, links.interceptors);
     }
 
     /** Makes the channel resolve a host name off the event loop. An IP address needs no lookup. */
@@ -140,14 +137,9 @@ public final class Link {
         return channel;
     }
 
-    /**
-     * A new call of {@code Kv.Pipeline} to a group, which may share a stream with others. It does
-     * not if the user has interceptors, because they expect to see each pipeline as a call.
-     */
+    /** A new call of {@code Kv.Pipeline} to a group, which may share a stream with others. */
     public ClientCall<PipelineRequest, PipelineResponse> newPipeline(int group) {
-        return hasInterceptors
-                ? channel.newCall(KvGrpc.getPipelineMethod(), CallOptions.DEFAULT)
-                : multiplexer.newPipeline(group);
+        return multiplexer.newPipeline(group);
     }
 
     /** Whether a pipeline has a stream of its own, although a new one would share a stream. */
@@ -245,10 +237,6 @@ public final class Link {
     public static void cancel(ClientCall<?, ?> call) {
         call.cancel("given up by the caller", null);
         call.request(Integer.MAX_VALUE);
-    }
-
-    void close() {
-        channel.shutdownNow();
     }
 
     /**

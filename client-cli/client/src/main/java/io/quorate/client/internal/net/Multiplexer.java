@@ -3,6 +3,7 @@ package io.quorate.client.internal.net;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.quorate.client.internal.loop.ClientLoop;
@@ -13,6 +14,7 @@ import io.quorate.v1.MultiplexerGrpc;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +32,7 @@ final class Multiplexer {
 
     final ClientLoop loop;
     private final Channel channel;
+    private final boolean mayShare;
     private Optional<MultiplexedStream> current = Optional.empty();
     private Optional<ClientCall<?, ?>> probe = Optional.empty();
     private long nextProbeNanos = System.nanoTime();
@@ -37,9 +40,11 @@ final class Multiplexer {
     private boolean hasManyGroups;
     private boolean isServed;
 
-    Multiplexer(Channel channel, ClientLoop loop) {
+    /** Shares no stream if the user has interceptors: they expect each pipeline to be a call. */
+    Multiplexer(Channel channel, ClientLoop loop, List<ClientInterceptor> interceptors) {
         this.channel = channel;
         this.loop = loop;
+        this.mayShare = interceptors.isEmpty();
     }
 
     ClientCall<PipelineRequest, PipelineResponse> newPipeline(int group) {
@@ -52,7 +57,7 @@ final class Multiplexer {
 
     /** Whether a new pipeline would share a stream. If that is worth finding out, sends a probe. */
     boolean shares(long nowNanos) {
-        if (hasManyGroups && !isServed && nowNanos - nextProbeNanos >= 0) {
+        if (mayShare && hasManyGroups && !isServed && nowNanos - nextProbeNanos >= 0) {
             nextProbeNanos = nowNanos + PROBE_NANOS;
             Context.ROOT.run(this::probe);
         }

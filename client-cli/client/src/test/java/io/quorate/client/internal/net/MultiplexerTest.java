@@ -86,7 +86,8 @@ final class MultiplexerTest {
                             return "member";
                         }
                     },
-                    loop);
+                    loop,
+                    List.of());
 
     @AfterEach
     void stop() {
