@@ -30,21 +30,16 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ClusterChanges {
 
-    private enum Mode {
-        CHECKED,
-        FORCED
-    }
-
     private final KvClient client;
     private final boolean isForced;
 
     ClusterChanges(KvClient client) {
-        this(client, Mode.CHECKED);
+        this(client, false);
     }
 
-    private ClusterChanges(KvClient client, Mode mode) {
+    private ClusterChanges(KvClient client, boolean isForced) {
         this.client = client;
-        this.isForced = mode == Mode.FORCED;
+        this.isForced = isForced;
     }
 
     /** Says what a change, or the stop of a member, would do to each keyspace. */
@@ -58,7 +53,7 @@ public final class ClusterChanges {
      * {@code WOULD_LOSE_QUORUM}.
      */
     public ClusterChanges forced() {
-        return new ClusterChanges(client, Mode.FORCED);
+        return new ClusterChanges(client, true);
     }
 
     /** Adds voters, given each new id and the host:port where its peers reach it. */
