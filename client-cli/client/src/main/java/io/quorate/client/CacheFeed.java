@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.CacheLease;
 import io.quorate.client.internal.Log;
-import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.route.RoutedCall;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -162,7 +162,7 @@ final class CacheFeed {
 
         private final Origin origin;
         private final CacheLease.Moment sent = CachedKeys.now();
-        private LoopTask call;
+        private RoutedCall<?> call;
         private Header loaded;
         private boolean isInterrupted;
         private long renewedRevision;

@@ -263,18 +263,13 @@ record CallFactory(
             Q request,
             Function<R, T> reader) {
         return new PreparedCall<>(
-                core, end -> unary(mode, kind, method, request, decoder(method, reader, end)));
-    }
-
-    private <Q extends MessageLite, R> LoopTask unary(
-            RoutingMode mode,
-            CallKind kind,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            ResponseHandler<R> caller) {
-        Function<GroupLeg, LoopTask> maker =
-                leg -> leg.call(kind, method, request, leg.ending(caller));
-        return routed(mode, Optional.empty(), maker, caller);
+                core,
+                end -> {
+                    ResponseHandler<R> caller = decoder(method, reader, end);
+                    Function<GroupLeg, LoopTask> maker =
+                            leg -> leg.call(kind, method, request, leg.ending(caller));
+                    return routed(mode, Optional.empty(), maker, caller);
+                });
     }
 
     /** Sends a request that is safe to retry and exempt from the limit on outstanding calls. */
@@ -285,7 +280,7 @@ record CallFactory(
         ResponseHandler<R> caller = decoder(method, reader, future);
         Function<GroupLeg, LoopTask> maker =
                 leg -> leg.call(CallKind.WRITE_ONCE, method, request, caller).asBackground();
-        future.begin(routed(RoutingMode.KNOWN, Optional.empty(), maker, caller));
+        future.begin(core, routed(RoutingMode.KNOWN, Optional.empty(), maker, caller));
         return future;
     }
 
@@ -299,13 +294,12 @@ record CallFactory(
 
     private LoopTask reach(
             RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> caller) {
-        Function<GroupLeg, LoopTask> maker = leg -> new Reached(core, leg.group().number, caller);
+        Function<GroupLeg, LoopTask> maker = leg -> new Reached(leg.group().number, caller);
         return lookedUp(mode, with, maker, why -> caller.failed(KvException.of(why)));
     }
 
     /** A call that sends nothing, and only reports the group that it was routed to. */
-    private record Reached(ClientContext core, int group, Completion<Integer> caller)
-            implements LoopTask {
+    private record Reached(int group, Completion<Integer> caller) implements LoopTask {
 
         @Override
         public void run() {
@@ -358,16 +352,8 @@ record CallFactory(
             Function<GroupLeg, C> maker,
             Consumer<Failure> failed) {
         long deadline = System.nanoTime() + options.timeoutNanos();
-        Function<GroupLeg, C> guarded =
-                leg -> {
-                    try {
-                        return maker.apply(leg);
-                    } catch (KvException invalid) {
-                        throw new NotSentException(invalid.reason(), invalid.facts());
-                    }
-                };
         return new RoutedCall<>(
-                core, options.keyspace(), options.group(), deadline, mode, with, guarded, failed);
+                core, options.keyspace(), options.group(), deadline, mode, with, maker, failed);
     }
 
     private CallKind readKind() {

@@ -1,9 +1,9 @@
 package io.quorate.client;
 
 import io.quorate.client.internal.Log;
+import io.quorate.client.internal.call.ClientContext;
 import io.quorate.client.internal.call.LoopTask;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -44,7 +44,8 @@ final class CallFutures {
 
     /** Waits for the result of a future that can fail only with a {@link KvException}. */
     static <T> T result(CompletableFuture<T> future) {
-        Runnable cancel = future instanceof CallFuture<?> ours ? ours::cancelCall : () -> {};
+        Runnable cancel =
+                future instanceof CallFuture<?> ours ? () -> ours.cancelCall.run() : () -> {};
         return uninterruptibly(() -> get(future), cancel);
     }
 
@@ -98,10 +99,10 @@ final class CallFutures {
     }
 
     /** Starts a call that completes a future. If the request is invalid, the future fails. */
-    static <T> CallFuture<T> start(Function<Completion<T>, LoopTask> call) {
+    static <T> CallFuture<T> start(ClientContext core, Function<Completion<T>, LoopTask> call) {
         var future = new CallFuture<T>();
         try {
-            future.begin(call.apply(future));
+            future.begin(core, call.apply(future));
         } catch (KvException notSent) {
             future.failed(notSent);
         }
@@ -115,35 +116,31 @@ final class CallFutures {
      */
     static final class CallFuture<T> extends CompletableFuture<T> implements Completion<T> {
 
-        private volatile Optional<LoopTask> call = Optional.empty();
+        private volatile Runnable cancelCall = () -> {};
 
         @Override
         public void succeeded(T result) {
             complete(result);
-            call = Optional.empty();
+            cancelCall = () -> {};
         }
 
         @Override
         public void failed(KvException why) {
             completeExceptionally(why);
-            call = Optional.empty();
+            cancelCall = () -> {};
         }
 
         /** Starts the call that will complete this future. */
-        void begin(LoopTask made) {
-            call = Optional.of(made);
-            made.begin();
-        }
-
-        private void cancelCall() {
-            call.ifPresent(LoopTask::cancelFromOutside);
+        void begin(ClientContext core, LoopTask made) {
+            cancelCall = () -> core.cancel(made);
+            core.loop.execute(made);
         }
 
         /** Cancels the future and its call. A write's outcome is then unknown to the caller. */
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
             boolean cancelled = super.cancel(mayInterruptIfRunning);
-            if (cancelled) cancelCall();
+            if (cancelled) cancelCall.run();
             return cancelled;
         }
     }

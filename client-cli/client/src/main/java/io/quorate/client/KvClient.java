@@ -537,7 +537,7 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     private <T> CompletableFuture<T> async(Function<Completion<T>, LoopTask> call) {
-        return userFuture(CallFutures.start(call));
+        return userFuture(CallFutures.start(core, call));
     }
 
     private <T> void begin(
@@ -551,7 +551,7 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     private <T> T await(Function<Completion<T>, LoopTask> call) {
-        return await(() -> CallFutures.start(call));
+        return await(() -> CallFutures.start(core, call));
     }
 
     /** Makes a call and waits for its result. Throws instead if called on the event loop. */

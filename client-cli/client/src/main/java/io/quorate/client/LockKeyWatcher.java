@@ -82,7 +82,7 @@ final class LockKeyWatcher implements WatchCall.Sink {
     private void checkKey() {
         if (isGone || client.isClosed()) return;
         CompletableFuture<GetResult> read =
-                CallFutures.start(end -> client.calls.get(fence.key(), end));
+                CallFutures.start(client.core, end -> client.calls.get(fence.key(), end));
         CallFutures.then(read, this::found, this::readFailed);
     }
 

@@ -178,7 +178,7 @@ public final class Pipeline implements AutoCloseable {
         var future = new CallFutures.CallFuture<T>();
         var ending = new Ending<>(future, ended);
         try {
-            future.begin(call.apply(ending));
+            future.begin(core, call.apply(ending));
         } catch (KvException notSent) {
             ending.failed(notSent);
         } catch (RuntimeException | Error notMade) {

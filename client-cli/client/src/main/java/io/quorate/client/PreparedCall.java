@@ -22,6 +22,6 @@ record PreparedCall<T>(ClientContext core, Function<Completion<T>, LoopTask> mak
 
     /** Returns a future for internal use, which completes on the event loop. */
     CompletableFuture<T> start() {
-        return CallFutures.start(maker);
+        return CallFutures.start(core, maker);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.route.RoutedCall;
 import io.quorate.v1.RangeRequest;
 
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ final class RangeCollector<T> implements RangeCall.Sink {
     private final List<KeyValue> kvs = new ArrayList<>();
     private Optional<RangePage> last = Optional.empty();
     private long bytes;
-    private Optional<LoopTask> call = Optional.empty();
+    private Optional<RoutedCall<RangeCall>> call = Optional.empty();
 
     private RangeCollector(
             BiFunction<RangePage, List<KeyValue>, T> result, Completion<? super T> completion) {
@@ -54,7 +55,7 @@ final class RangeCollector<T> implements RangeCall.Sink {
     public boolean page(RangePage page) {
         for (KeyValue kv : page.kvs()) bytes += kv.key().size() + kv.value().size();
         if (isTooLarge()) {
-            call.ifPresent(LoopTask::cancelFromOutside);
+            call.ifPresent(RoutedCall::cancelFromOutside);
             return false;
         }
         kvs.addAll(page.kvs());

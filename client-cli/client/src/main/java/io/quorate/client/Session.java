@@ -240,7 +240,7 @@ public final class Session implements Kv {
                     note.accept(response);
                     forgetEnded(sent, response.header());
                 };
-        return CallFutures.start(future -> call.apply(now().calls, noting(noted, future)));
+        return CallFutures.start(client.core, end -> call.apply(now().calls, noting(noted, end)));
     }
 
     /**

@@ -113,11 +113,6 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     }
 
     @Override
-    public ClientContext core() {
-        return core;
-    }
-
-    @Override
     public void run() {
         if (core.isClosed()) {
             sink.ended(KvException.of(Failures.CLIENT_IS_CLOSED));

@@ -29,7 +29,8 @@ final class WaitingCallsTest extends ClientCases {
         ClientContext core = client.core;
         CallFactory calls = client.calls;
         try {
-            var found = CallFutures.<GetResult>start(future -> calls.get(KEY, future));
+            var found =
+                    CallFutures.<GetResult>start(calls.core(), future -> calls.get(KEY, future));
             assertEquals(Outcome.DONE, outcomeOf(found));
             assertEquals(2, member.requests());
             assertEquals(Set.of(), waiting(core));

@@ -72,11 +72,6 @@ public final class BatchedCall<R> implements LoopTask, TimerWheel.Task {
     }
 
     @Override
-    public ClientContext core() {
-        return core;
-    }
-
-    @Override
     public void run() {
         if (core.isClosed()) {
             caller.failed(Failures.CLIENT_IS_CLOSED);

@@ -280,9 +280,4 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
     void routed(KeyspaceRoute route) {
         core.routes.learn(route);
     }
-
-    @Override
-    public final ClientContext core() {
-        return core;
-    }
 }

@@ -23,9 +23,14 @@ public abstract class CallerTask implements LoopTask {
         this.callerContext = core.callerContext();
     }
 
-    @Override
-    public final ClientContext core() {
-        return core;
+    /** Begins the call. May be called from any thread. */
+    public final void begin() {
+        core.loop.execute(this);
+    }
+
+    /** As {@link #cancel}, but may be called from any thread. */
+    public final void cancelFromOutside() {
+        core.cancel(this);
     }
 
     @Override

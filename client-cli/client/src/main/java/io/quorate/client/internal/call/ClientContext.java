@@ -101,6 +101,11 @@ public final class ClientContext {
         return settings.isBatchingWorthwhile().test(outstanding);
     }
 
+    /** Cancels a task on the event loop, unless the client is closed. Thread-safe. */
+    public void cancel(LoopTask task) {
+        if (!closed) loop.execute(task::cancel);
+    }
+
     /** Ends all calls, so each caller gets its outcome, then closes connections. Thread-safe. */
     public void close() {
         if (closed) return;

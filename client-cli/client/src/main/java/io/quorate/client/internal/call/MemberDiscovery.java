@@ -84,9 +84,7 @@ final class MemberDiscovery {
         var method = ClusterGrpc.getStatusMethod();
         var request = StatusRequest.getDefaultInstance();
         var handler = ResponseHandler.of(StatusResponse::getHeader, then, why -> {});
-        new UnaryCall<>(core.routes.first, method, request, machine, handler)
-                .asBackground()
-                .begin();
+        new UnaryCall<>(core.routes.first, method, request, machine, handler).asBackground().run();
     }
 
     private void learnMembers(StatusResponse status) {

@@ -88,7 +88,7 @@ public final class Registration {
                         kept -> startRenewing(),
                         this::renewalFailed);
         group.core.markUsed();
-        new UnaryCall<>(group, method, request, machine, next).asBackground().begin();
+        new UnaryCall<>(group, method, request, machine, next).asBackground().run();
     }
 
     private void renewalFailed(Failure why) {

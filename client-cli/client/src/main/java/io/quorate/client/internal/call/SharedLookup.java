@@ -128,11 +128,6 @@ public final class SharedLookup<T> {
         }
 
         @Override
-        public ClientContext core() {
-            return core;
-        }
-
-        @Override
         public void run() {
             if (!core.tryAdmit()) {
                 failed.accept(Failures.TOO_MANY_CALLS);
