@@ -1,12 +1,10 @@
 package io.quorate.core.causal;
 
-import io.quorate.core.NodeId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
 
 /** Encodes rings and their changes for commands, rows and messages. */
 public final class RingCodec {
@@ -28,7 +26,7 @@ public final class RingCodec {
     public static void write(RowWriter to, Ring ring) {
         if (ring.isAltered()) to.varint(ALTERED);
         write(to, ring.settings()).raw(ring.secret()).varint(ring.version());
-        to.list(ring.seats(), seat -> to.text(seat.node().name()).choice(seat.stage()));
+        to.list(ring.seats(), seat -> to.node(seat.node()).choice(seat.stage()));
         if (ring.isAltered()) write(to.varint(ring.founders()), ring.target());
     }
 
@@ -40,8 +38,7 @@ public final class RingCodec {
     }
 
     public static void write(RowWriter to, Optional<Ring.Target> target) {
-        Consumer<NodeId> writeNode = node -> to.text(node.name());
-        to.optional(target, its -> write(to, its.settings()).list(its.replicas(), writeNode));
+        to.optional(target, its -> write(to, its.settings()).list(its.replicas(), to::node));
     }
 
     public static void write(RowWriter to, RingChange change) {
@@ -79,11 +76,11 @@ public final class RingCodec {
                 () ->
                         new Ring.Target(
                                 settings(from.intVarint(), from),
-                                from.list(RingSettings.COPIES_MAX, () -> new NodeId(from.text()))));
+                                from.list(RingSettings.COPIES_MAX, from::node)));
     }
 
     private static Ring.Seat seat(RowReader from) {
-        return new Ring.Seat(new NodeId(from.text()), from.choice(Ring.Stage.values()));
+        return new Ring.Seat(from.node(), from.choice(Ring.Stage.values()));
     }
 
     public static RingChange change(RowReader from) {

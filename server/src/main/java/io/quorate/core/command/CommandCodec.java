@@ -108,7 +108,7 @@ public final class CommandCodec {
             case Command.Change change -> OperationCodec.write(to, change);
             case Command.Fenced fenced -> OperationCodec.write(to, fenced);
             case Command.MultiTxn txn -> TxnCodec.write(head(to, TxnCodec.MULTI_TXN), txn);
-            case Command.TxnStep step -> TxnCodec.write(head(to, TxnCodec.kind(step)), step);
+            case Command.TxnStep step -> TxnCodec.write(to, step);
             case Command.BulkDelete(Keys.Range keys) -> keys.write(head(to, BULK_DELETE));
             case Command.Clock clock -> head(to, CLOCK).varint(clock.nanos());
             case Command.RegisterClient register ->
@@ -128,7 +128,7 @@ public final class CommandCodec {
             case Command.SkipRevisions(long revision) -> head(to, SKIP_REVISIONS).varint(revision);
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS));
-            case Command.KeepState(NodeId member) -> head(to, KEEP_STATE).text(member.name());
+            case Command.KeepState(NodeId member) -> head(to, KEEP_STATE).node(member);
             case Command.CreateKeyspace create -> write(head(to, CREATE_KEYSPACE), create);
             case Command.CreateRoutedKeyspace create -> {
                 write(head(to, CREATE_ROUTED_KEYSPACE), create.keyspace());
@@ -188,7 +188,7 @@ public final class CommandCodec {
         return new Command.CreateKeyspace(name, replication, KeyspaceLimits.read(reader));
     }
 
-    private static RowWriter head(RowWriter to, int kind) {
+    static RowWriter head(RowWriter to, int kind) {
         return head(to, kind, NO_FLAGS);
     }
 
@@ -276,7 +276,7 @@ public final class CommandCodec {
                             : new Command.Compact(reader.varint());
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
             case SKIP_REVISIONS -> new Command.SkipRevisions(reader.varint());
-            case KEEP_STATE -> new Command.KeepState(DigestReports.node(reader));
+            case KEEP_STATE -> new Command.KeepState(reader.node());
             case CREATE_KEYSPACE -> readCreateKeyspace(reader);
             case CREATE_ROUTED_KEYSPACE ->
                     new Command.CreateRoutedKeyspace(

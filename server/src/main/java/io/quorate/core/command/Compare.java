@@ -20,10 +20,8 @@ public record Compare(Keys keys, Test test) {
     private static final int ONE = 0;
     private static final int RANGE = 1;
 
-    /** Log entries store these enums by ordinal, so their constants must never be reordered. */
+    /** Log entries store fields and relations by ordinal, so never reorder their constants. */
     private static final List<Field> FIELDS = List.of(Field.values());
-
-    private static final List<Relation> RELATIONS = List.of(Relation.values());
 
     /** How the found value must compare to the operand. */
     public enum Relation {
@@ -94,20 +92,17 @@ public record Compare(Keys keys, Test test) {
     }
 
     private RowWriter writeHead(RowWriter to, int target, Relation relation) {
-        to.unsignedByte(target).unsignedByte(RELATIONS.indexOf(relation));
+        to.unsignedByte(target).choice(relation);
         return keys.write(to.unsignedByte(keys instanceof Keys.One ? ONE : RANGE));
     }
 
     static Compare read(RowReader from) {
         int target = from.unsignedByte();
         if (target > FIELDS.size()) throw from.malformed("compares the unknown target " + target);
-        int relation = from.unsignedByte();
-        if (relation >= RELATIONS.size())
-            throw from.malformed("compares by the unknown relation " + relation);
+        Relation by = from.choice(Relation.values(), "relation");
         int form = from.unsignedByte();
         if (form > RANGE) throw from.malformed("compares keys of the unknown form " + form);
         Keys keys = form == ONE ? Keys.One.read(from) : Keys.Range.read(from);
-        Relation by = RELATIONS.get(relation);
         if (target == VALUE) return new Compare(keys, new Test.Value(by, from.sized()));
         return new Compare(keys, new Test.Number(FIELDS.get(target - 1), by, from.varint()));
     }

@@ -27,7 +27,7 @@ public record DigestReports(long index, List<DigestReport> all) {
         to.varint(index).varint(all.size());
         for (DigestReport report : all) {
             int flags = report.weight() == Weight.LEARNER ? LEARNER : 0;
-            to.text(report.node().name());
+            to.node(report.node());
             switch (report.result()) {
                 case Result.Missing _ -> to.unsignedByte(flags | MISSING);
                 case Result.Corrupt(Optional<Result.Computed> expected) -> {
@@ -58,16 +58,10 @@ public record DigestReports(long index, List<DigestReport> all) {
     }
 
     private static DigestReport report(RowReader from) {
-        NodeId node = node(from);
+        NodeId node = from.node();
         int flags = from.unsignedByte();
         Weight weight = (flags & LEARNER) == 0 ? Weight.VOTER : Weight.LEARNER;
         return new DigestReport(node, weight, readResult(from, flags & ~LEARNER));
-    }
-
-    static NodeId node(RowReader from) {
-        String name = from.text();
-        if (!NodeId.isValid(name)) throw from.malformed("names the node '" + name + "'");
-        return new NodeId(name);
     }
 
     private static Result readResult(RowReader from, int code) {

@@ -1,5 +1,7 @@
 package io.quorate.core.command;
 
+import static io.quorate.core.command.CommandCodec.head;
+
 import io.quorate.core.access.Caller;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.store.RowReader;
@@ -13,37 +15,29 @@ public final class TxnCodec {
 
     static final int MULTI_TXN = 45;
     static final int PREPARE = 46;
-    static final int DECIDE = 47;
+    private static final int DECIDE = 47;
     static final int FINISH = 48;
-    static final int CLOSE = 49;
+    private static final int CLOSE = 49;
     static final int RELEASE = 50;
 
     private TxnCodec() {}
 
-    static int kind(Command.TxnStep step) {
-        return switch (step) {
-            case Command.Prepare _ -> PREPARE;
-            case Command.Decide _ -> DECIDE;
-            case Command.Finish _ -> FINISH;
-            case Command.Close _ -> CLOSE;
-            case Command.Release _ -> RELEASE;
-        };
-    }
-
     static void write(RowWriter to, Command.TxnStep step) {
         switch (step) {
             case Command.Prepare prepare -> {
-                write(to, prepare.id());
+                write(head(to, PREPARE), prepare.id());
                 prepare.caller().write(to);
                 write(to, prepare.part());
                 write(to, prepare.writers());
             }
-            case Command.Decide(TxnId id, Decision decision) -> write(write(to, id), decision);
-            case Command.Finish(TxnId id) -> write(to, id);
+            case Command.Decide(TxnId id, Decision decision) ->
+                    write(write(head(to, DECIDE), id), decision);
+            case Command.Finish(TxnId id) -> write(head(to, FINISH), id);
             case Command.Close(TxnId id, Optional<Outcome> response) ->
-                    write(to, id).optional(response, its -> OutcomeCodec.write(to, its));
+                    write(head(to, CLOSE), id)
+                            .optional(response, its -> OutcomeCodec.write(to, its));
             case Command.Release(GroupId coordinator, OpenTxns txns) ->
-                    txns.write(to.varint(coordinator.value()));
+                    txns.write(head(to, RELEASE).varint(coordinator.value()));
         }
     }
 

@@ -5,9 +5,9 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member.Suffrage;
 import io.quorate.core.engine.Members.Phase;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,11 +29,10 @@ import java.util.OptionalLong;
  */
 public final class MembersCodec {
 
-    private static final byte FORMAT = 2;
-    private static final byte FORMAT_WITHOUT_INCARNATIONS = 1;
-    private static final byte FORMAT_WITH_WRITE_QUORUM = 3;
-    private static final byte FORMAT_WITH_SWITCHOVERS = 4;
-    private static final int HEAD_BYTES = 6;
+    private static final int FORMAT = 2;
+    private static final int FORMAT_WITHOUT_INCARNATIONS = 1;
+    private static final int FORMAT_WITH_WRITE_QUORUM = 3;
+    private static final int FORMAT_WITH_SWITCHOVERS = 4;
 
     // A phase or suffrage (voting status) is stored as its position in these lists, from 1.
     private static final List<Phase> PHASES =
@@ -45,40 +44,27 @@ public final class MembersCodec {
 
     /** Encodes a membership. Equal memberships have equal bytes. */
     public static Bytes encode(Members members) {
-        byte format = format(members);
-        int size = HEAD_BYTES;
-        if (format >= FORMAT_WITH_WRITE_QUORUM) size += 1;
-        if (format >= FORMAT_WITH_SWITCHOVERS) size += 2 * Long.BYTES;
+        int format = format(members);
+        var to = new RowWriter(256).unsignedByte(format);
+        to.unsignedByte(code(PHASES, members.phase()));
+        to.fixedShort(members.members().size()).fixedShort(members.removed().size());
         for (Member member : members.members()) {
-            size += 1 + member.id().name().length() + 2 + member.address().length() + 2 + 8;
+            Bytes address = Bytes.utf8(member.address());
+            to.node(member.id()).fixedShort(address.size()).raw(address);
+            to.unsignedByte(code(SUFFRAGES, member.now()));
+            to.unsignedByte(code(SUFFRAGES, member.next()));
+            to.fixedLong(member.incarnation().orElse(0));
         }
-        for (NodeId id : members.removed()) size += 1 + id.name().length();
-        ByteBuffer to = ByteBuffer.allocate(size);
-        to.put(format).put(code(PHASES, members.phase()));
-        to.putShort((short) members.members().size());
-        to.putShort((short) members.removed().size());
-        for (Member member : members.members()) {
-            put(to, member.id());
-            to.putShort((short) member.address().length());
-            to.put(member.address().getBytes(StandardCharsets.US_ASCII));
-            to.put(code(SUFFRAGES, member.now())).put(code(SUFFRAGES, member.next()));
-            to.putLong(member.incarnation().orElse(0));
-        }
-        for (NodeId id : members.removed()) put(to, id);
-        if (format >= FORMAT_WITH_WRITE_QUORUM) to.put((byte) members.writeQuorum());
+        members.removed().forEach(to::node);
+        if (format >= FORMAT_WITH_WRITE_QUORUM) to.unsignedByte(members.writeQuorum());
         if (format >= FORMAT_WITH_SWITCHOVERS)
-            to.putLong(members.switchovers()).putLong(members.epoch());
-        return Bytes.wrap(to.array());
+            to.fixedLong(members.switchovers()).fixedLong(members.epoch());
+        return to.done();
     }
 
-    private static byte format(Members members) {
+    private static int format(Members members) {
         if (members.switchovers() > 0 || members.epoch() > 0) return FORMAT_WITH_SWITCHOVERS;
         return members.writeQuorum() == Members.MAJORITY ? FORMAT : FORMAT_WITH_WRITE_QUORUM;
-    }
-
-    private static void put(ByteBuffer to, NodeId id) {
-        to.put((byte) id.name().length());
-        to.put(id.name().getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Decodes bytes from this node's own disk, whose checksum was already checked. */
@@ -88,59 +74,45 @@ public final class MembersCodec {
 
     /** Decodes bytes from any source; empty if they are not a membership. */
     public static Optional<Members> read(Bytes bytes) {
-        ByteBuffer from = ByteBuffer.wrap(bytes.array(), bytes.arrayOffset(), bytes.size());
-        try {
-            byte format = from.get();
-            if (format < FORMAT_WITHOUT_INCARNATIONS || format > FORMAT_WITH_SWITCHOVERS)
-                return Optional.empty();
-            Phase phase = constant(PHASES, from.get());
-            int members = Short.toUnsignedInt(from.getShort());
-            int removed = Short.toUnsignedInt(from.getShort());
-            if (members > Members.MEMBERS_MAX || removed > Members.REMOVED_MAX) {
-                return Optional.empty();
-            }
-            List<Member> list = new ArrayList<>(members);
-            for (int i = 0; i < members; i++) list.add(member(from, format));
-            List<NodeId> gone = new ArrayList<>(removed);
-            for (int i = 0; i < removed; i++) gone.add(id(from));
-            int writeQuorum = format >= FORMAT_WITH_WRITE_QUORUM ? from.get() : Members.MAJORITY;
-            long switchovers = format >= FORMAT_WITH_SWITCHOVERS ? from.getLong() : 0;
-            long epoch = format >= FORMAT_WITH_SWITCHOVERS ? from.getLong() : 0;
-            return from.hasRemaining()
-                    ? Optional.empty()
-                    : Optional.of(new Members(phase, list, gone, writeQuorum, switchovers, epoch));
-        } catch (BufferUnderflowException | IllegalArgumentException bad) {
-            return Optional.empty();
-        }
+        return RowReader.untrusted(bytes, MembersCodec::members);
     }
 
-    private static Member member(ByteBuffer from, byte format) {
-        NodeId id = id(from);
-        String address = text(from, Short.toUnsignedInt(from.getShort()));
-        Suffrage now = constant(SUFFRAGES, from.get());
-        Suffrage next = constant(SUFFRAGES, from.get());
-        long incarnation = format == FORMAT_WITHOUT_INCARNATIONS ? 0 : from.getLong();
+    private static Members members(RowReader from) {
+        int format = from.unsignedByte();
+        if (format < FORMAT_WITHOUT_INCARNATIONS || format > FORMAT_WITH_SWITCHOVERS)
+            throw from.malformed("has the unknown format " + format);
+        Phase phase = constant(PHASES, from);
+        int members = from.fixedShort();
+        int removed = from.fixedShort();
+        if (members > Members.MEMBERS_MAX || removed > Members.REMOVED_MAX)
+            throw from.malformed("has too many ids");
+        List<Member> list = new ArrayList<>(members);
+        for (int i = 0; i < members; i++) list.add(member(from, format));
+        List<NodeId> gone = new ArrayList<>(removed);
+        for (int i = 0; i < removed; i++) gone.add(from.node());
+        int quorum = format >= FORMAT_WITH_WRITE_QUORUM ? from.unsignedByte() : Members.MAJORITY;
+        long switchovers = format >= FORMAT_WITH_SWITCHOVERS ? from.fixedLong() : 0;
+        long epoch = format >= FORMAT_WITH_SWITCHOVERS ? from.fixedLong() : 0;
+        return new Members(phase, list, gone, quorum, switchovers, epoch);
+    }
+
+    private static Member member(RowReader from, int format) {
+        NodeId id = from.node();
+        var address = new String(from.take(from.fixedShort()).toArray(), StandardCharsets.US_ASCII);
+        Suffrage now = constant(SUFFRAGES, from);
+        Suffrage next = constant(SUFFRAGES, from);
+        long incarnation = format == FORMAT_WITHOUT_INCARNATIONS ? 0 : from.fixedLong();
         var known = incarnation == 0 ? OptionalLong.empty() : OptionalLong.of(incarnation);
         return new Member(id, address, known, now, next);
     }
 
-    private static NodeId id(ByteBuffer from) {
-        return new NodeId(text(from, Byte.toUnsignedInt(from.get())));
+    private static <T> int code(List<T> constants, T constant) {
+        return constants.indexOf(constant) + 1;
     }
 
-    private static String text(ByteBuffer from, int length) {
-        if (length > from.remaining()) throw new BufferUnderflowException();
-        byte[] characters = new byte[length];
-        from.get(characters);
-        return new String(characters, StandardCharsets.US_ASCII);
-    }
-
-    private static <T> byte code(List<T> constants, T constant) {
-        return (byte) (constants.indexOf(constant) + 1);
-    }
-
-    private static <T> T constant(List<T> constants, byte code) {
-        if (code < 1 || code > constants.size()) throw new IllegalArgumentException("code " + code);
+    private static <T> T constant(List<T> constants, RowReader from) {
+        int code = from.unsignedByte();
+        if (code < 1 || code > constants.size()) throw from.malformed("has the code " + code);
         return constants.get(code - 1);
     }
 }

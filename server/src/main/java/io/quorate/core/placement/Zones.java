@@ -44,16 +44,10 @@ public record Zones(SortedMap<NodeId, String> byNode) {
     }
 
     public void write(RowWriter to) {
-        to.list(byNode.keySet(), node -> to.text(node.name()).text(of(node)));
+        to.map(byNode, (node, zone) -> to.node(node).text(zone));
     }
 
     public static Zones read(RowReader from) {
-        var zones = new TreeMap<NodeId, String>();
-        for (int left = from.intVarint(); left > 0; left--) {
-            String node = from.text();
-            if (!NodeId.isValid(node)) throw from.malformed("has the invalid id " + node);
-            zones.put(new NodeId(node), from.text());
-        }
-        return new Zones(zones);
+        return new Zones(from.map(from::node, from::text));
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.core.store;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -81,6 +82,11 @@ public final class RowReader {
         return (int) number;
     }
 
+    /** The next two bytes as an unsigned number, the highest byte first. */
+    public int fixedShort() {
+        return (unsignedByte() << Byte.SIZE) | unsignedByte();
+    }
+
     /** The next eight bytes as a number, the highest byte first. */
     public long fixedLong() {
         requireBytes(Long.BYTES);
@@ -104,6 +110,12 @@ public final class RowReader {
     /** The next length-prefixed UTF-8 string. */
     public String text() {
         return new String(sized().toArray(), StandardCharsets.UTF_8);
+    }
+
+    public NodeId node() {
+        String name = text();
+        if (!NodeId.isValid(name)) throw malformed("names the node '" + name + "'");
+        return new NodeId(name);
     }
 
     /** The next enum constant, which is stored as its position in the given array. */

@@ -1,6 +1,7 @@
 package io.quorate.core.store;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -38,6 +39,11 @@ public final class RowWriter {
         return varint(bytes.size()).raw(bytes);
     }
 
+    /** Writes a number as two big-endian bytes. */
+    public RowWriter fixedShort(int number) {
+        return unsignedByte(number >> Byte.SIZE).unsignedByte(number);
+    }
+
     /** Writes a number as eight big-endian bytes. */
     public RowWriter fixedLong(long number) {
         reserve(Long.BYTES);
@@ -57,6 +63,10 @@ public final class RowWriter {
     /** Writes a text in UTF-8, with a length prefix. */
     public RowWriter text(String text) {
         return sized(Bytes.utf8(text));
+    }
+
+    public RowWriter node(NodeId id) {
+        return text(id.name());
     }
 
     /** Writes an enum's ordinal, so new constants may only be added at the end of the enum. */
