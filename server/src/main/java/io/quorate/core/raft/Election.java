@@ -37,6 +37,11 @@ final class Election {
      */
     private static final int RESIGNED_TIMEOUTS = 4;
 
+    /** The shortest random delay before campaigning after the connection to the leader closes. */
+    private static final long SOON_NANOS_MIN = 5_000_000;
+
+    private static final long SOON_NANOS_MAX = 50_000_000;
+
     enum Denial {
         TERM_HAS_PASSED,
         LEADER_IS_LIVE,
@@ -108,8 +113,7 @@ final class Election {
         slackQuarters = 0;
         if (isBoundByLease()) return;
         isLeaderLive = false;
-        long range = state.config.closedDelayMaxNanos() - state.config.closedDelayMinNanos();
-        long delay = state.config.closedDelayMinNanos() + random.nextLong(range);
+        long delay = SOON_NANOS_MIN + random.nextLong(SOON_NANOS_MAX - SOON_NANOS_MIN);
         deadlineNanos = state.nowNanos() + delay;
         why = reason;
     }

@@ -32,10 +32,6 @@ final class Inflight {
         return bytes;
     }
 
-    int count() {
-        return count;
-    }
-
     void add(long lastIndex, int messageBytes) {
         int slot = (head + count) % sizes.length;
         lastIndexes[slot] = lastIndex;

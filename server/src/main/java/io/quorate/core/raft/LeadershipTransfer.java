@@ -9,6 +9,7 @@ import io.quorate.core.engine.Refusal.InvalidChange;
 import io.quorate.core.engine.Refusal.InvalidChange.Problem;
 import io.quorate.core.engine.TransfereeOrder;
 
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -98,21 +99,15 @@ final class LeadershipTransfer {
 
     /** The voter that is up and healthy, remains a voter, and has the most of the log. */
     private Optional<NodeId> mostUpToDate() {
-        Optional<Progress> best = Optional.empty();
-        for (Progress follower : replication.followers()) {
-            boolean canLead =
-                    state.members().nextVoters().contains(follower.peer)
-                            && state.membership().isVoter(follower.peer)
-                            && replication.isRecentlyActive(follower);
-            if (!canLead || state.unhealthy.contains(follower.peer)) continue;
-            if (best.isEmpty() || isBetter(follower, best.get())) best = Optional.of(follower);
-        }
-        return best.map(follower -> follower.peer);
-    }
-
-    private boolean isBetter(Progress other, Progress best) {
-        if (other.matchIndex() != best.matchIndex()) return other.matchIndex() > best.matchIndex();
-        return transfereeOrder.compare(other.peer, best.peer) < 0;
+        Comparator<Progress> longestLogFirst =
+                Comparator.comparingLong(Progress::matchIndex).reversed();
+        return replication.followers().stream()
+                .filter(follower -> state.members().nextVoters().contains(follower.peer))
+                .filter(follower -> state.membership().isVoter(follower.peer))
+                .filter(replication::isRecentlyActive)
+                .filter(follower -> !state.unhealthy.contains(follower.peer))
+                .min(longestLogFirst.thenComparing(follower -> follower.peer, transfereeOrder))
+                .map(follower -> follower.peer);
     }
 
     /** The target of the transfer under way. Proposals are refused until the transfer ends. */

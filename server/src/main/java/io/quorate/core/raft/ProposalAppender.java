@@ -11,15 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Appends commands to the leader's log, within the limits on entries that are not applied yet. */
-final class ProposalAppender {
-
-    private final RaftState state;
-    private final LeadershipTransfer transfer;
-
-    ProposalAppender(RaftState state, LeadershipTransfer transfer) {
-        this.state = state;
-        this.transfer = transfer;
-    }
+record ProposalAppender(RaftState state, LeadershipTransfer transfer) {
 
     /**
      * "If command received from client: append entry to local log" (Figure 2, leaders). If one

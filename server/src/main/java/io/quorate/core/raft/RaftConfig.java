@@ -10,24 +10,11 @@ import java.util.concurrent.TimeUnit;
  *     gives no vote for T
  * @param heartbeatNanos the heartbeat interval. Heartbeats are sent at its multiples on the node's
  *     clock
- * @param commitNoticeNanos the delay after which a leader tells an idle follower of a commit
- * @param retransmitNanos after this long without an acknowledgement, a leader checks whether
- *     entries were lost
- * @param closedDelayMinNanos when the connection from the leader closes, a node asks for pre-votes
- *     after a random delay of at least this
- * @param closedDelayMaxNanos the greatest such delay
  * @param bounds limits on what the engine holds and sends
  * @param readLease whether a leader serves reads under a lease, and a follower promises it one
  */
 public record RaftConfig(
-        long electionTimeoutNanos,
-        long heartbeatNanos,
-        long commitNoticeNanos,
-        long retransmitNanos,
-        long closedDelayMinNanos,
-        long closedDelayMaxNanos,
-        Bounds bounds,
-        ReadLease readLease) {
+        long electionTimeoutNanos, long heartbeatNanos, Bounds bounds, ReadLease readLease) {
 
     /** Whether linearizable reads may depend on the members' clocks. */
     public enum ReadLease {
@@ -97,21 +84,12 @@ public record RaftConfig(
                 electionTimeoutNanos >= 2 * heartbeatNanos
                         && electionTimeoutNanos <= TimeUnit.HOURS.toNanos(1),
                 "the election timeout is at least two heartbeats and at most an hour");
-        require(commitNoticeNanos > 0, "the commit notice interval is positive");
-        require(retransmitNanos > 0, "the retransmission timeout is positive");
-        require(
-                closedDelayMinNanos >= 0 && closedDelayMaxNanos > closedDelayMinNanos,
-                "the delay after a closed connection is a range");
     }
 
     /** The defaults, for a cluster in one local network. */
     public static RaftConfig defaults() {
         return new RaftConfig(
                 TimeUnit.MILLISECONDS.toNanos(300),
-                TimeUnit.MILLISECONDS.toNanos(50),
-                TimeUnit.MILLISECONDS.toNanos(5),
-                TimeUnit.MILLISECONDS.toNanos(200),
-                TimeUnit.MILLISECONDS.toNanos(5),
                 TimeUnit.MILLISECONDS.toNanos(50),
                 new Bounds(
                         512, 8 * MIB, MIB, 3 * MIB, 32L * MIB, 100_000, 64L * MIB, 16L * MIB,
@@ -121,27 +99,11 @@ public record RaftConfig(
 
     /** A copy with another election timeout and heartbeat interval. */
     public RaftConfig withTimes(long electionTimeout, long heartbeat) {
-        return new RaftConfig(
-                electionTimeout,
-                heartbeat,
-                commitNoticeNanos,
-                retransmitNanos,
-                closedDelayMinNanos,
-                closedDelayMaxNanos,
-                bounds,
-                readLease);
+        return new RaftConfig(electionTimeout, heartbeat, bounds, readLease);
     }
 
     public RaftConfig with(ReadLease lease) {
-        return new RaftConfig(
-                electionTimeoutNanos,
-                heartbeatNanos,
-                commitNoticeNanos,
-                retransmitNanos,
-                closedDelayMinNanos,
-                closedDelayMaxNanos,
-                bounds,
-                lease);
+        return new RaftConfig(electionTimeoutNanos, heartbeatNanos, bounds, lease);
     }
 
     boolean isLeaseOn() {

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -30,16 +29,34 @@ import java.util.function.Predicate;
 final class Replication {
 
     /** The pause before retrying a failed snapshot transfer, which may have hit a full disk. */
-    private static final long SNAPSHOT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SNAPSHOT_RETRY_NANOS = 1_000_000_000;
+
+    /** After this long without an acknowledgement, the leader checks whether entries were lost. */
+    private static final long RETRANSMIT_NANOS = 200_000_000;
+
+    /** The delay after which the leader tells an idle follower of a commit. */
+    private static final long COMMIT_NOTICE_NANOS = 5_000_000;
+
+    /** For how many election timeouts a removed member still gets the log. */
+    private static final int REMOVED_TIMEOUTS = 10;
+
+    /** A member that the membership entry at {@code index} has removed. */
+    private record RemovedFollower(Progress progress, long index, long deadlineNanos) {}
 
     private final RaftState state;
     private final TreeMap<NodeId, Progress> followers = new TreeMap<>();
-    private final RemovedFollowers removedFollowers;
+
+    /**
+     * The removed members to which the leader still sends its log. A member that has not learned
+     * that its removal is committed might campaign. So the leader keeps sending until the member
+     * learns that, or until a time limit passes. Removed members count in no quorum.
+     */
+    private final TreeMap<NodeId, RemovedFollower> removedFollowers = new TreeMap<>();
+
     private boolean sendsChecks;
 
     Replication(RaftState state) {
         this.state = state;
-        this.removedFollowers = new RemovedFollowers(state);
     }
 
     /** Resets each follower's nextIndex to last log index + 1, and matchIndex to 0 (Figure 2). */
@@ -55,7 +72,10 @@ final class Replication {
     void follow(Members members) {
         var gone = new TreeSet<>(followers.keySet());
         gone.removeAll(members.ids());
-        for (NodeId removed : gone) removedFollowers.begin(followers.remove(removed));
+        long index = state.memberships.index();
+        long deadline = state.nowNanos() + REMOVED_TIMEOUTS * state.config.electionTimeoutNanos();
+        for (NodeId id : gone)
+            removedFollowers.put(id, new RemovedFollower(followers.remove(id), index, deadline));
         for (NodeId member : members.ids()) follow(member, 1);
     }
 
@@ -75,7 +95,21 @@ final class Replication {
     }
 
     private Optional<Progress> findSender(NodeId from) {
-        return find(from).or(() -> removedFollowers.find(from));
+        Optional<Progress> member = find(from);
+        if (member.isPresent()) return member;
+        return Optional.ofNullable(removedFollowers.get(from)).map(RemovedFollower::progress);
+    }
+
+    /** The removed members that still need messages. */
+    private List<Progress> removedFollowers() {
+        removedFollowers.values().removeIf(this::isOver);
+        return removedFollowers.values().stream().map(RemovedFollower::progress).toList();
+    }
+
+    private boolean isOver(RemovedFollower removed) {
+        Progress progress = removed.progress();
+        boolean knows = Math.min(progress.matchIndex(), progress.sentCommit()) >= removed.index();
+        return knows || state.nowNanos() - removed.deadlineNanos() >= 0;
     }
 
     Collection<Progress> followers() {
@@ -197,7 +231,7 @@ final class Replication {
             inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;
-        for (Progress removed : removedFollowers.ongoing()) turnEnds(removed, round, heldByAll);
+        for (Progress removed : removedFollowers()) turnEnds(removed, round, heldByAll);
     }
 
     private void turnEnds(Progress follower, long round, long heldByAll) {
@@ -220,8 +254,7 @@ final class Replication {
      */
     private void checkForLoss(Progress follower, long round, long heldByAll) {
         long now = state.nowNanos();
-        if (follower.hasWaitedLongerThan(state.config.retransmitNanos(), now)
-                && isRecentlyActive(follower)) {
+        if (follower.hasWaitedLongerThan(RETRANSMIT_NANOS, now) && isRecentlyActive(follower)) {
             send(follower, follower.beginLossCheck(now), List.of(), round, heldByAll);
         }
     }
@@ -233,8 +266,7 @@ final class Replication {
     void arm(Alarm alarm) {
         alarm.at(state.heartbeatAfter(state.nowNanos()));
         for (Progress follower : followers.values()) {
-            if (isRecentlyActive(follower))
-                follower.armLossCheck(alarm, state.config.retransmitNanos());
+            if (isRecentlyActive(follower)) follower.armLossCheck(alarm, RETRANSMIT_NANOS);
             alarm.ifAhead(follower.heardAtNanos() + state.failureTimeoutNanos());
             if (follower.sentCommit() < state.commitIndex()) alarm.at(commitNoticeNanos());
             if (follower.missesCommit(state.announcedIndex)) alarm.atOnce();
@@ -306,7 +338,7 @@ final class Replication {
      * write's AppendEntries carry the index, which saves each member two event loop iterations.
      */
     private long commitNoticeNanos() {
-        return state.committedAtNanos() + state.config.commitNoticeNanos();
+        return state.committedAtNanos() + COMMIT_NOTICE_NANOS;
     }
 
     /**
@@ -348,12 +380,12 @@ final class Replication {
                 sendFetched(follower, entries, round, heldByAll);
             }
         }
-        for (Progress removed : removedFollowers.ongoing()) {
+        for (Progress removed : removedFollowers()) {
             if (!removed.isFetchingUnder(ticket)) continue;
             // If the journal no longer has the entries, give up: a removed member gets no snapshot.
             // It learns of its removal when it asks for votes.
             removed.fetchEnded();
-            if (entries.isEmpty()) removedFollowers.end(removed.peer);
+            if (entries.isEmpty()) removedFollowers.remove(removed.peer);
             else sendFetched(removed, entries, round, heldByAll);
         }
     }

@@ -7,13 +7,6 @@ public final class RaftConfigs {
 
     public static RaftConfig withBounds(RaftConfig config, RaftConfig.Bounds bounds) {
         return new RaftConfig(
-                config.electionTimeoutNanos(),
-                config.heartbeatNanos(),
-                config.commitNoticeNanos(),
-                config.retransmitNanos(),
-                config.closedDelayMinNanos(),
-                config.closedDelayMaxNanos(),
-                bounds,
-                config.readLease());
+                config.electionTimeoutNanos(), config.heartbeatNanos(), bounds, config.readLease());
     }
 }
