@@ -31,11 +31,6 @@ final class CommitIndexRecorder {
         durable = learner.learned();
     }
 
-    /** Persists the commit index at startup. The record also marks this as a Paxos log. */
-    void start() {
-        record();
-    }
-
     /** The last commit index passed to the journal, durable or not. */
     long recorded() {
         return recorded;

@@ -36,11 +36,8 @@ final class PreVoteCampaign {
     private final Learner learner;
     private final RandomGenerator random;
 
-    /** The voters that granted the pre-vote, with their commit indexes. */
-    private final TreeMap<NodeId, Long> willing = new TreeMap<>();
-
-    /** For each peer that granted the pre-vote, the highest round that it has promised. */
-    private final TreeMap<NodeId, Long> promises = new TreeMap<>();
+    /** The replies of the voters that granted the pre-vote, including this node. */
+    private final TreeMap<NodeId, PollReply> willing = new TreeMap<>();
 
     private long deadlineNanos;
 
@@ -117,8 +114,7 @@ final class PreVoteCampaign {
         failures++;
         backOff();
         willing.clear();
-        promises.clear();
-        willing.put(context.self, learner.learned());
+        willing.put(context.self, new PollReply(attempt, true, 0, learner.learned()));
         for (NodeId voter : learner.members().voters()) {
             if (!voter.equals(context.self)) context.send(voter, new Poll(attempt));
         }
@@ -127,9 +123,7 @@ final class PreVoteCampaign {
     void receive(NodeId from, PollReply reply) {
         boolean counts =
                 isPolling() && reply.attempt() == attempt && learner.quorums().isVoter(from);
-        if (!counts || !reply.isWilling()) return;
-        willing.put(from, reply.learned());
-        promises.put(from, reply.promised());
+        if (counts && reply.isWilling()) willing.put(from, reply);
     }
 
     /**
@@ -138,7 +132,7 @@ final class PreVoteCampaign {
      */
     Set<NodeId> willingIn(long round) {
         var voters = new TreeSet<>(willing.keySet());
-        voters.removeIf(voter -> promises.getOrDefault(voter, round) > round);
+        voters.removeIf(voter -> willing.get(voter).promised() > round);
         return voters;
     }
 
@@ -149,7 +143,7 @@ final class PreVoteCampaign {
     boolean isWon() {
         if (!isPolling()) return false;
         var voters = new TreeSet<>(willing.keySet());
-        voters.removeIf(voter -> willing.get(voter) > learner.learned());
+        voters.removeIf(voter -> willing.get(voter).learned() > learner.learned());
         return learner.quorums().isQuorum(Purpose.ELECT, voters);
     }
 }

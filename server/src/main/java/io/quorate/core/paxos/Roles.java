@@ -39,7 +39,7 @@ record Roles(
     void start() {
         stickiness.start();
         acceptor.start();
-        commitRecorder.start();
+        commitRecorder.record(); // The record also marks the log as a Paxos log.
         repair.start();
     }
 
