@@ -38,7 +38,7 @@ public final class AccountTable extends SingleRowTable<Accounts> {
 
     public AccountTable(
             Store store, IncrementalDigest digest, KeyspaceTable keyspaces, BatchCost cost) {
-        super(digest, KEY, store.meta(KEY).map(AccountCodec::decode).orElse(Accounts.NONE));
+        super(store, digest, KEY, AccountCodec::decode, AccountCodec::encode, Accounts.NONE);
         this.keyspaces = keyspaces;
         this.cost = cost;
     }
@@ -105,10 +105,5 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     public void begin() {
         if (isChanged()) lastUser = Optional.empty();
         super.begin();
-    }
-
-    @Override
-    Bytes encode(Accounts accounts) {
-        return AccountCodec.encode(accounts);
     }
 }

@@ -74,13 +74,9 @@ public final class ClientTable extends ExpiringTable<RegisteredClient> {
     }
 
     @Override
-    void addDeadline(long id, RegisteredClient client) {
-        due.add(id, client.deadline());
-    }
-
-    @Override
-    void removeDeadline(long id, RegisteredClient client) {
-        due.remove(id, client.deadline());
+    void moveDeadline(long id, Optional<RegisteredClient> from, Optional<RegisteredClient> to) {
+        from.ifPresent(client -> due.remove(id, client.deadline()));
+        to.ifPresent(client -> due.add(id, client.deadline()));
     }
 
     /** The earliest time at which a client's registration expires; empty if there are none. */

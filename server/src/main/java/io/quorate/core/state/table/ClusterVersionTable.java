@@ -1,5 +1,7 @@
 package io.quorate.core.state.table;
 
+import static io.quorate.core.command.ClusterVersion.FIRST;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.ClusterVersion;
@@ -18,10 +20,7 @@ public final class ClusterVersionTable extends SingleRowTable<Integer> {
     private static final Bytes KEY = Bytes.utf8("v");
 
     public ClusterVersionTable(Store store, IncrementalDigest digest) {
-        super(
-                digest,
-                KEY,
-                store.meta(KEY).map(ClusterVersionTable::decode).orElse(ClusterVersion.FIRST));
+        super(store, digest, KEY, ClusterVersionTable::decode, RowLayout::varint, FIRST);
     }
 
     private static int decode(Bytes row) {
@@ -38,11 +37,6 @@ public final class ClusterVersionTable extends SingleRowTable<Integer> {
         return new Outcome.Nothing();
     }
 
-    @Override
-    Bytes encode(Integer version) {
-        return RowLayout.varint(version);
-    }
-
     /**
      * Writes the cluster version and the store format. Each version raises the format by one, so
      * older releases refuse to open the store.
@@ -51,7 +45,7 @@ public final class ClusterVersionTable extends SingleRowTable<Integer> {
     public void write(StoreBatch batch) {
         if (!isChanged()) return;
         super.write(batch);
-        int format = RowLayout.FORMAT_OF_VERSION_1 + now() - ClusterVersion.FIRST;
+        int format = RowLayout.FORMAT_OF_VERSION_1 + now() - FIRST;
         batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.varint(format));
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -102,13 +103,8 @@ public final class CompactionTable implements StateTable {
      * newest. Losing a mark is harmless: compaction just waits until the next mark is old enough.
      */
     private static void thinOut(NavigableMap<Long, Long> marks) {
-        boolean isDropped = false;
-        var times = marks.headMap(marks.lastKey(), false).keySet().iterator();
-        while (times.hasNext()) {
-            times.next();
-            isDropped = !isDropped;
-            if (isDropped) times.remove();
-        }
+        List<Long> times = List.copyOf(marks.headMap(marks.lastKey()).keySet());
+        for (int i = 0; i < times.size(); i += 2) marks.remove(times.get(i));
     }
 
     @Override

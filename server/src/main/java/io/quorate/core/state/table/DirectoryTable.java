@@ -24,7 +24,7 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
     private final KeyspaceTable keyspaces;
 
     public DirectoryTable(Store store, IncrementalDigest digest, KeyspaceTable keyspaces) {
-        super(digest, KEY, store.meta(KEY).map(Directory::decode).orElse(Directory.EMPTY));
+        super(store, digest, KEY, Directory::decode, Directory::encode, Directory.EMPTY);
         this.keyspaces = keyspaces;
     }
 
@@ -57,10 +57,5 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
     public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         set(now().without(command.keyspace()));
         return keyspaces.delete(command, nextRevision);
-    }
-
-    @Override
-    Bytes encode(Directory directory) {
-        return directory.encode();
     }
 }

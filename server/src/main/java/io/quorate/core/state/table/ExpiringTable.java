@@ -44,9 +44,7 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
         this.digest = digest;
     }
 
-    abstract void addDeadline(long id, R record);
-
-    abstract void removeDeadline(long id, R record);
+    abstract void moveDeadline(long id, Optional<R> from, Optional<R> to);
 
     void load(Store store, Function<Bytes, R> decode) {
         store.forEachMeta(
@@ -88,8 +86,7 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
     }
 
     private void moved(long id, Optional<R> before, Optional<R> after) {
-        before.ifPresent(record -> removeDeadline(id, record));
-        after.ifPresent(record -> addDeadline(id, record));
+        moveDeadline(id, before, after);
         if (before.isPresent() && after.isPresent() && before.get().user() == after.get().user())
             return;
         before.ifPresent(record -> counts.remove(record.user()));

@@ -88,13 +88,9 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     }
 
     @Override
-    void addDeadline(long id, LeaseRecord lease) {
-        deadlines.of(id, lease).add(id, deadlines.deadline(id, lease));
-    }
-
-    @Override
-    void removeDeadline(long id, LeaseRecord lease) {
-        deadlines.of(id, lease).remove(id, deadlines.deadline(id, lease));
+    void moveDeadline(long id, Optional<LeaseRecord> from, Optional<LeaseRecord> to) {
+        from.ifPresent(lease -> deadlines.of(id, lease).remove(id, deadlines.deadline(id, lease)));
+        to.ifPresent(lease -> deadlines.of(id, lease).add(id, deadlines.deadline(id, lease)));
     }
 
     /** The earliest expiry time of any lease; empty if there are no leases. */

@@ -12,17 +12,12 @@ public final class LogTimeTable extends SingleRowTable<Long> {
     private static final Bytes KEY = Bytes.utf8("t");
 
     public LogTimeTable(Store store, IncrementalDigest digest) {
-        super(digest, KEY, store.meta(KEY).map(LogTimeTable::decode).orElse(0L));
+        super(store, digest, KEY, LogTimeTable::decode, RowLayout::eightBytes, 0L);
     }
 
     /** Advances the log time. An earlier time is ignored. */
     public void advanceTo(long nanos) {
         if (nanos > now()) set(nanos);
-    }
-
-    @Override
-    Bytes encode(Long nanos) {
-        return RowLayout.eightBytes(nanos);
     }
 
     private static long decode(Bytes row) {

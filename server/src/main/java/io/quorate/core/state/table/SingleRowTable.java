@@ -3,7 +3,10 @@ package io.quorate.core.state.table;
 import io.quorate.core.Bytes;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.StateTable;
+import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+
+import java.util.function.Function;
 
 /**
  * A table that holds a single value, an immutable object, in one row of the store's metadata. The
@@ -13,18 +16,25 @@ public abstract class SingleRowTable<T> implements StateTable {
 
     private final IncrementalDigest digest;
     private final Bytes key;
+    private final Function<T, Bytes> encode;
     private T committed;
     private T pending;
     private boolean isChanged;
 
-    SingleRowTable(IncrementalDigest digest, Bytes key, T stored) {
+    /** {@code initial} is the value as long as the store has no row. */
+    SingleRowTable(
+            Store store,
+            IncrementalDigest digest,
+            Bytes key,
+            Function<Bytes, T> decode,
+            Function<T, Bytes> encode,
+            T initial) {
         this.digest = digest;
         this.key = key;
-        this.committed = stored;
-        this.pending = stored;
+        this.encode = encode;
+        this.committed = store.meta(key).map(decode).orElse(initial);
+        this.pending = committed;
     }
-
-    abstract Bytes encode(T value);
 
     /** The value after the last batch that the store has written. */
     public T committed() {
@@ -56,7 +66,7 @@ public abstract class SingleRowTable<T> implements StateTable {
 
     @Override
     public void write(StoreBatch batch) {
-        if (isChanged) digest.put(batch, key, encode(pending));
+        if (isChanged) digest.put(batch, key, encode.apply(pending));
     }
 
     @Override

@@ -314,13 +314,11 @@ public final class TxnTable {
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {
         SortedSet<GroupId> torn = new TreeSet<>();
         for (GroupId group : checksums.keySet()) {
-            for (GroupId other : checksums.get(group).keySet()) {
+            SortedMap<GroupId, Long> own = checksums.get(group);
+            for (GroupId other : own.keySet()) {
                 if (!checksums.containsKey(other)) {
                     if (!hasEnded.test(other)) torn.add(group);
-                } else if (!checksums
-                        .get(group)
-                        .get(other)
-                        .equals(checksums.get(other).get(group))) {
+                } else if (!own.get(other).equals(checksums.get(other).get(group))) {
                     torn.addAll(List.of(group, other));
                 }
             }
