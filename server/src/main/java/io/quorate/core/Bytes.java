@@ -31,9 +31,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Wraps a part of an array, which the caller must not change afterwards. */
     public static Bytes wrap(byte[] array, int offset, int length) {
-        if (offset < 0 || length < 0 || offset > array.length - length) {
-            throw new IndexOutOfBoundsException(offset + "+" + length + " of " + array.length);
-        }
+        Objects.checkFromIndexSize(offset, length, array.length);
         return new Bytes(array, offset, length);
     }
 

@@ -49,13 +49,9 @@ public sealed interface Command {
             this(keyspace, key, value, lease, 0, previous);
         }
 
-        public Put(int keyspace, Bytes key, Bytes value, Previous previous) {
-            this(keyspace, key, value, 0, previous);
-        }
-
         /** A put that has no lease and does not ask for the key's previous version. */
         public Put(int keyspace, Bytes key, Bytes value) {
-            this(keyspace, key, value, Previous.LEFT_OUT);
+            this(keyspace, key, value, 0, Previous.LEFT_OUT);
         }
     }
 

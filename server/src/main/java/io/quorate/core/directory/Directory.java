@@ -41,15 +41,11 @@ public record Directory(
     private static final int RESTORE_JUMP = 1_000;
 
     /** The directory of a cluster with group 1 alone. */
-    public static final Directory EMPTY = new Directory(0, GroupId.FIRST, List.of(), Zones.NONE);
+    public static final Directory EMPTY =
+            new Directory(0, GroupId.FIRST, List.of(), Zones.NONE, Sites.NONE);
 
     public Directory {
         locations = List.copyOf(locations);
-    }
-
-    /** The directory of a cluster without sites. */
-    public Directory(long version, GroupId last, List<KeyspaceLocation> locations, Zones zones) {
-        this(version, last, locations, zones, Sites.NONE);
     }
 
     /** The location of the keyspace that lives in this group or ring. */
@@ -178,7 +174,7 @@ public record Directory(
      */
     public Directory restored(long clusterId) {
         var restored = locations.stream().map(location -> location.restored(clusterId)).toList();
-        return new Directory(version + 1, unusedNumber(), restored, zones);
+        return new Directory(version + 1, unusedNumber(), restored, zones, Sites.NONE);
     }
 
     /** Encodes the directory. Equal directories have equal bytes. */

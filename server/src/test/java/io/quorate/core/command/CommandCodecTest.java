@@ -34,7 +34,7 @@ class CommandCodecTest {
                     new Command.Put(300, Bytes.wrap(new byte[127]), Bytes.wrap(new byte[128])),
                     new Command.Delete(1, Bytes.utf8("k")),
                     new Command.Delete(70_000, Bytes.wrap(new byte[200])),
-                    new Command.Put(1, Bytes.utf8("k"), Bytes.utf8("v"), Previous.WANTED),
+                    new Command.Put(1, Bytes.utf8("k"), Bytes.utf8("v"), 0, Previous.WANTED),
                     new Command.Delete(
                             new Keys.Range(1, Bytes.utf8("a"), Bytes.EMPTY), Previous.WANTED),
                     new Command.Txn(List.of(), List.of(), List.of()),

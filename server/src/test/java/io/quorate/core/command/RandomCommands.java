@@ -71,7 +71,7 @@ public final class RandomCommands {
     public Command.Change any(int depth) {
         if (depth > 0) return txn(depth);
         if (random.nextInt(3) == 0) return new Command.Delete(keys(10), previous());
-        return new Command.Put(anyKeyspace(), oftenKnown(), value(), previous());
+        return new Command.Put(anyKeyspace(), oftenKnown(), value(), 0, previous());
     }
 
     private Command.Change txn(int depth) {

@@ -87,7 +87,7 @@ final class RequiredPermissionsTest {
         var takePlace = new Command.Put(1, PLACE.key(), A, 5, Previous.LEFT_OUT);
         return Stream.of(
                 needs(PUT, WRITES),
-                needs(new Command.Put(1, A, A, Previous.WANTED), WRITES, READS),
+                needs(new Command.Put(1, A, A, 0, Previous.WANTED), WRITES, READS),
                 needs(new Command.Put(1, A, A, 5, Previous.LEFT_OUT), WRITES, LEASES),
                 needs(new Command.Put(1, A, A, 0, 5, Previous.LEFT_OUT), WRITES),
                 needs(new Command.Delete(1, A), WRITES),

@@ -34,7 +34,7 @@ class LargeOutcomesTest {
 
     @BeforeEach
     void keepThree() {
-        var change = CommandCodec.encode(new Command.Put(1, KEY, VALUE, Previous.WANTED));
+        var change = CommandCodec.encode(new Command.Put(1, KEY, VALUE, 0, Previous.WANTED));
         apply(new Command.Put(1, KEY, VALUE));
         for (int i = 0; i < 3; i++) {
             var register = new Command.RegisterClient(TTL, Command.Order.ANY);

@@ -201,10 +201,10 @@ class TxnTest {
         var one = new Version(bytes("1"), 1, 1, 1, 0);
         assertEquals(
                 new Outcome.Put(3, Optional.of(one)),
-                apply(new Command.Put(1, bytes("a"), bytes("3"), Previous.WANTED)));
+                apply(new Command.Put(1, bytes("a"), bytes("3"), 0, Previous.WANTED)));
         assertEquals(
                 new Outcome.Put(4),
-                apply(new Command.Put(1, bytes("new"), bytes("3"), Previous.WANTED)));
+                apply(new Command.Put(1, bytes("new"), bytes("3"), 0, Previous.WANTED)));
         var range = new Keys.Range(1, bytes("b"), bytes("c"));
         assertEquals(
                 new Outcome.Deleted(

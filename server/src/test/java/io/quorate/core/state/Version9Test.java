@@ -99,7 +99,7 @@ class Version9Test {
     }
 
     private static Command.Put put(int key, int bytes, Previous previous) {
-        return new Command.Put(1, Bytes.utf8("k" + key), Bytes.wrap(new byte[bytes]), previous);
+        return new Command.Put(1, Bytes.utf8("k" + key), Bytes.wrap(new byte[bytes]), 0, previous);
     }
 
     private static Command overwriting(int keys, Previous previous) {

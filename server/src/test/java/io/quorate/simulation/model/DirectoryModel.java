@@ -80,13 +80,13 @@ public final class DirectoryModel {
 
     /** The rules of one ring are those of production. Its oracle judges what comes of them. */
     void changed(Command.ChangeRing change) {
-        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE);
+        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE, Sites.NONE);
         List<KeyspaceLocation> next = directory.after(change, members).locations();
         if (!next.equals(now())) editions.add(next);
     }
 
     void altered(Keyspace keyspace, Optional<Ring.Target> target) {
-        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE);
+        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE, Sites.NONE);
         List<KeyspaceLocation> next = directory.altered(keyspace, target).locations();
         if (!next.equals(now())) editions.add(next);
     }

@@ -39,34 +39,26 @@ final class RowHash {
         key.copyTo(scratch, Integer.BYTES);
         first.copyTo(scratch, Integer.BYTES + key.size());
         second.copyTo(scratch, length - second.size());
-        Digest hash = murmur(length, family.ordinal());
+        Digest hash = murmur(scratch, length, family.ordinal());
         if (scratch.length > RETAINED_BYTES_MAX) scratch = new byte[USUAL_BYTES];
         return hash;
     }
 
-    /** Plain MurmurHash3_x64_128 of the input. */
-    Digest of(Bytes input, int seed) {
-        int length = input.size();
-        if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + BLOCK_BYTES];
-        input.copyTo(scratch, 0);
-        return murmur(length, seed);
-    }
-
-    /** Hashes the scratch buffer, padding an incomplete last block with zeros. */
-    private Digest murmur(int length, int seed) {
-        Arrays.fill(scratch, length, length + BLOCK_BYTES, (byte) 0);
+    /** Hashes the first bytes of an array, and overwrites the next 16 with zeros as padding. */
+    static Digest murmur(byte[] input, int length, int seed) {
+        Arrays.fill(input, length, length + BLOCK_BYTES, (byte) 0);
         long h1 = Integer.toUnsignedLong(seed);
         long h2 = h1;
         int whole = length & -BLOCK_BYTES;
         int at = 0;
         for (; at < whole; at += BLOCK_BYTES) {
-            h1 ^= mixFirst(word(at));
+            h1 ^= mixFirst(word(input, at));
             h1 = (Long.rotateLeft(h1, 27) + h2) * 5 + 0x52DCE729;
-            h2 ^= mixSecond(word(at + Long.BYTES));
+            h2 ^= mixSecond(word(input, at + Long.BYTES));
             h2 = (Long.rotateLeft(h2, 31) + h1) * 5 + 0x38495AB5;
         }
-        h2 ^= mixSecond(word(at + Long.BYTES)) ^ length;
-        h1 ^= mixFirst(word(at)) ^ length;
+        h2 ^= mixSecond(word(input, at + Long.BYTES)) ^ length;
+        h1 ^= mixFirst(word(input, at)) ^ length;
         h1 += h2;
         h2 += h1;
         h1 = avalanche(h1);
@@ -76,8 +68,8 @@ final class RowHash {
         return new Digest(h1, h2);
     }
 
-    private long word(int at) {
-        return (long) LITTLE_ENDIAN.get(scratch, at);
+    private static long word(byte[] input, int at) {
+        return (long) LITTLE_ENDIAN.get(input, at);
     }
 
     private static long mixFirst(long word) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 class RowHashTest {
 
@@ -26,10 +27,10 @@ class RowHashTest {
         byte[] key = new byte[256];
         for (int i = 0; i < 256; i++) {
             key[i] = (byte) i;
-            Digest of = hash.of(Bytes.wrap(key.clone(), 0, i), 256 - i);
+            Digest of = RowHash.murmur(Arrays.copyOf(key, 256 + 16), i, 256 - i);
             hashes.putLong(of.high()).putLong(of.low());
         }
-        Digest all = hash.of(Bytes.wrap(hashes.array()), 0);
+        Digest all = RowHash.murmur(Arrays.copyOf(hashes.array(), 257 * 16), 256 * 16, 0);
         assertEquals(0x6384BA69, (int) all.high());
     }
 

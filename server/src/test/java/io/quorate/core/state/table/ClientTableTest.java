@@ -64,7 +64,7 @@ class ClientTableTest {
                         List.of(),
                         List.of(
                                 read,
-                                new Command.Put(1, bytes("a"), bytes("new"), Previous.WANTED),
+                                new Command.Put(1, bytes("a"), bytes("new"), 0, Previous.WANTED),
                                 new Command.Delete(
                                         new Keys.Range(1, bytes("a"), bytes("b")),
                                         Previous.WANTED)),
@@ -165,7 +165,7 @@ class ClientTableTest {
     void saysThatAResponseWasTooLargeToKeep() {
         long client = register(Order.ANY);
         apply(put("a", "x".repeat(Limits.OUTCOME_BYTES_MAX)));
-        var change = new Command.Put(1, bytes("a"), bytes("1"), Previous.WANTED);
+        var change = new Command.Put(1, bytes("a"), bytes("1"), 0, Previous.WANTED);
         Outcome first = apply(once(client, 1, change));
         assertEquals(2, ((Outcome.Put) first).revision());
         assertEquals(

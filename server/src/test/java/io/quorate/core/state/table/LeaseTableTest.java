@@ -150,7 +150,7 @@ class LeaseTableTest {
                 new Command.Clock(2),
                 new Command.KeepAliveLease(kept),
                 new Command.Clock(9 * TTL),
-                new Command.Put(1, bytes("last"), bytes("v"), Previous.LEFT_OUT));
+                new Command.Put(1, bytes("last"), bytes("v"), 0, Previous.LEFT_OUT));
         assertEquals(List.of("kept", "last"), keys());
     }
 
