@@ -6,10 +6,12 @@ import io.quorate.verify.Operation;
 import io.quorate.verify.Outcome;
 import io.quorate.verify.Response;
 
-import java.util.List;
 import java.util.Optional;
 
-/** The model of a counter that starts at 0. An increment's response may include the new sum. */
+/**
+ * The model of a counter that starts at 0. An increment's response may include the new sum. A read
+ * shows only the sum, so it cannot identify a single increment.
+ */
 public final class Counter implements Model<Long> {
 
     @Override
@@ -35,31 +37,5 @@ public final class Counter implements Model<Long> {
             case Response.Stored stored -> true;
             default -> false;
         };
-    }
-
-    @Override
-    public Optional<String> name(Long sum) {
-        return Optional.empty();
-    }
-
-    @Override
-    public Optional<String> nameNeeded(Operation operation) {
-        return Optional.empty();
-    }
-
-    /** Returns empty: a read shows only the sum, so it cannot identify a single increment. */
-    @Override
-    public Optional<String> mark(Operation operation) {
-        return Optional.empty();
-    }
-
-    @Override
-    public List<String> marksSeen(Operation operation) {
-        return List.of();
-    }
-
-    @Override
-    public boolean isUnseenWithoutTrace(List<Operation> operations) {
-        return false;
     }
 }

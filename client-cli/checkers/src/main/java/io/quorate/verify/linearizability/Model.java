@@ -25,29 +25,39 @@ public interface Model<S> {
      * A unique name for a state that the object enters at most once, such as a value that only one
      * put stores; empty if the state may recur. Names only speed up the search.
      */
-    Optional<String> name(S state);
+    default Optional<String> name(S state) {
+        return Optional.empty();
+    }
 
     /**
      * The {@link #name} of the state that the object must have been in to give this operation's
      * response. Empty if the response does not point to exactly one named state.
      */
-    Optional<String> nameNeeded(Operation operation);
+    default Optional<String> nameNeeded(Operation operation) {
+        return Optional.empty();
+    }
 
     /**
      * The value that reveals in later responses that this write took effect, such as the element
      * that an append adds. Empty if no response can reveal the write.
      */
-    Optional<String> mark(Operation operation);
+    default Optional<String> mark(Operation operation) {
+        return Optional.empty();
+    }
 
     /**
      * The written values that this operation's response shows. Each proves that the write of that
      * value took effect.
      */
-    List<String> marksSeen(Operation operation);
+    default List<String> marksSeen(Operation operation) {
+        return List.of();
+    }
 
     /**
      * Whether the checker may drop a write with an unknown outcome if no response contains its
      * value. That is safe only if responses cannot reveal the write in any other way.
      */
-    boolean isUnseenWithoutTrace(List<Operation> operations);
+    default boolean isUnseenWithoutTrace(List<Operation> operations) {
+        return false;
+    }
 }
