@@ -60,11 +60,8 @@ abstract class MemberChangeCommand extends Subcommand {
         if (!wantsJson()) {
             String nextStep = nextStep(client);
             if (!nextStep.isEmpty()) streams().line(nextStep);
-            if (waits)
-                streams()
-                        .error(
-                                "kvctl member: the cluster has accepted the change and is still"
-                                        + " working on it. See 'kvctl member list'.");
+            String note = "the cluster has accepted the change and is still working on it.";
+            if (waits) streams().error("kvctl member: " + note + " See 'kvctl member list'.");
         }
         return waits ? ExitCode.UNREACHABLE : ExitCode.DONE;
     }
@@ -106,13 +103,11 @@ abstract class MemberChangeCommand extends Subcommand {
     final String joinCommands(
             KvClient client, Map<String, String> addresses, Predicate<Standby.Site> site) {
         MemberStatus cluster;
-        String siteFlag;
+        String siteFlag = "";
         try {
             cluster = MemberStatuses.best(client, globals().endpoints());
-            siteFlag =
-                    cluster.clusterVersion() < VERSION_WITH_SITES
-                            ? ""
-                            : JoinCommandLine.siteFlag(client.standby().status().sites(), site);
+            if (cluster.clusterVersion() >= VERSION_WITH_SITES)
+                siteFlag = JoinCommandLine.siteFlag(client.standby().status().sites(), site);
         } catch (KvException noAnswer) {
             return "";
         }

@@ -105,9 +105,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         streams().err().print("Promote " + site + "? Type yes: ");
         streams().err().flush();
         var answer = new StringBuilder();
-        for (int next = streams().in().read();
-                next >= 0 && next != '\n';
-                next = streams().in().read()) {
+        var in = streams().in();
+        for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
             if (answer.length() == ANSWER_CHARACTERS_MAX) return false;
             answer.append((char) next);
         }
@@ -121,12 +120,11 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
      */
     private Standby.Member coordinator(Standby.Status status) {
         String asked = status.header().node();
+        var itself = new Standby.Member(asked, globals().endpoints().getFirst(), Standby.State.UP);
         return members(status)
                 .filter(member -> member.state() != Standby.State.DOWN)
                 .min(Comparator.comparing(member -> !member.id().equals(asked)))
-                .orElse(
-                        new Standby.Member(
-                                asked, globals().endpoints().getFirst(), Standby.State.UP));
+                .orElse(itself);
     }
 
     private Stream<Standby.Member> members(Standby.Status status) {
