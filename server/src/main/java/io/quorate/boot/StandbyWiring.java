@@ -70,9 +70,7 @@ final class StandbyWiring implements StandbyHost {
                 new StandbyConfig(
                         config.id(),
                         config.node().site(),
-                        config.node().standbyTimeout().stream()
-                                .mapToLong(Duration::toNanos)
-                                .findAny(),
+                        config.node().standbyTimeout().map(Duration::toNanos),
                         StandbyConfig.PERIOD_NANOS,
                         new SecureRandom().nextLong());
         this.driver = new StandbyDriver(settings, this, storage.promotion());

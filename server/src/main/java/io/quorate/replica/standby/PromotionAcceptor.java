@@ -79,7 +79,9 @@ final class PromotionAcceptor {
                 state.promised().isPresent()
                         && monitor.haveGrantsEnded(nowNanos)
                         && context.allGroups(group -> group.replica().isFrozen());
-        if (!isFinal && isPromised(request)) return Optional.empty();
+        boolean isPromised =
+                request instanceof StandbyMessage.Freeze freeze && !state.forbids(freeze.ballot());
+        if (!isFinal && isPromised) return Optional.empty();
         List<NodeId> answering =
                 context.votersOutside(context.config.site()).stream()
                         .filter(voter -> !monitor.isSilent(nowNanos, voter))
@@ -90,10 +92,6 @@ final class PromotionAcceptor {
         return Optional.of(
                 new StandbyMessage.Reply(
                         request.epoch(), stored, report(nowNanos), isFinal, answering, isBusy));
-    }
-
-    private boolean isPromised(StandbyMessage.Request request) {
-        return request instanceof StandbyMessage.Freeze freeze && !state.forbids(freeze.ballot());
     }
 
     /**

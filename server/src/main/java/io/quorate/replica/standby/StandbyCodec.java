@@ -114,7 +114,7 @@ public final class StandbyCodec {
         to.sized(it.report().members().encode());
         write(to, it.report().groups(), cut -> write(to, cut));
         write(to, it.isFinal());
-        write(to.list(it.answering(), node -> to.text(node.name())), it.isBusy());
+        write(to.list(it.answering(), to::node), it.isBusy());
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
     }
 
@@ -126,7 +126,7 @@ public final class StandbyCodec {
         Members members = members(from);
         SortedMap<GroupId, NodeReport.Cut> cuts = byGroup(from, () -> cut(from));
         boolean isFinal = flag(from);
-        List<NodeId> answering = from.list(ELEMENTS_MAX, () -> node(from));
+        List<NodeId> answering = from.list(ELEMENTS_MAX, from::node);
         boolean isBusy = flag(from);
         SortedMap<GroupId, Long> revisions =
                 from.isAtEnd() ? new TreeMap<>() : byGroup(from, from::varint);
@@ -183,35 +183,29 @@ public final class StandbyCodec {
     }
 
     private static void write(RowWriter to, PromotionState.Ballot ballot) {
-        to.varint(ballot.round()).text(ballot.coordinator().name());
+        to.varint(ballot.round()).node(ballot.coordinator());
     }
 
     private static PromotionState.Ballot ballot(RowReader from) {
-        return new PromotionState.Ballot(from.varint(), node(from));
+        return new PromotionState.Ballot(from.varint(), from.node());
     }
 
     private static void write(RowWriter to, PromotionPlan plan) {
         to.text(plan.site()).sized(plan.members().encode());
-        write(to, plan.sources(), source -> to.text(source.node().name()).varint(source.index()));
+        write(to, plan.sources(), source -> to.node(source.node()).varint(source.index()));
     }
 
     private static PromotionPlan plan(RowReader from) {
         return new PromotionPlan(
                 from.text(),
                 members(from),
-                byGroup(from, () -> new PromotionPlan.Source(node(from), from.varint())));
+                byGroup(from, () -> new PromotionPlan.Source(from.node(), from.varint())));
     }
 
     private static Members members(RowReader from) {
         return MembersCodec.read(from.sized())
                 .filter(members -> !members.isEmpty())
                 .orElseThrow(() -> from.malformed("has no members"));
-    }
-
-    private static NodeId node(RowReader from) {
-        String name = from.text();
-        if (!NodeId.isValid(name)) throw from.malformed("has an invalid id");
-        return new NodeId(name);
     }
 
     private static void write(RowWriter to, boolean flag) {

@@ -2,7 +2,7 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
 
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * A node's settings for failover between sites (data centers).
@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param process a random id of this process, new at each start
  */
 public record StandbyConfig(
-        NodeId self, String site, OptionalLong timeoutNanos, long periodNanos, long process) {
+        NodeId self, String site, Optional<Long> timeoutNanos, long periodNanos, long process) {
 
     /** The heartbeat period in production. */
     public static final long PERIOD_NANOS = 500_000_000;

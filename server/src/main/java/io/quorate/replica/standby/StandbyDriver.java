@@ -122,9 +122,7 @@ public final class StandbyDriver {
             case FROZEN ->
                     Optional.of("is frozen until 'kvctl standby promote " + name + "' is complete");
             case FENCED ->
-                    Optional.of(
-                            "is fenced, because "
-                                    + acceptor.state().plan().orElseThrow().whyFenced());
+                    acceptor.state().plan().map(it -> "is fenced, because " + it.whyFenced());
         };
     }
 

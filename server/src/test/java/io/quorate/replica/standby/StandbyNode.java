@@ -79,7 +79,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
                 new StandbyConfig(
                         id,
                         SITES.of(id),
-                        OptionalLong.empty(),
+                        Optional.empty(),
                         StandbyConfig.PERIOD_NANOS,
                         id.hashCode());
         driver = new StandbyDriver(config, this, stored);

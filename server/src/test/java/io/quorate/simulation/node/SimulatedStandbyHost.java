@@ -18,7 +18,7 @@ import io.quorate.simulation.world.SimulatedGroups;
 import io.quorate.simulation.world.Situation;
 
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -32,8 +32,7 @@ record SimulatedStandbyHost(
 
     StandbyDriver newDriver() {
         SimulatedHost host = process.host();
-        OptionalLong timeout =
-                groups.standby().stream().mapToLong(StandbyPlan::timeoutNanos).findAny();
+        Optional<Long> timeout = groups.standby().map(StandbyPlan::timeoutNanos);
         var config =
                 new StandbyConfig(
                         host.id(),
