@@ -72,11 +72,8 @@ record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
 
     private static String describe(Failure failure) {
         return switch (failure) {
-            case Failure.NotLeader notLeader ->
-                    notLeader
-                            .leader()
-                            .map(leader -> leader + " leads")
-                            .orElse("no leader is known");
+            case Failure.NotLeader(var leader) ->
+                    leader.map(id -> id + " leads").orElse("no leader is known");
             case Failure.Overloaded overloaded -> "overloaded: " + overloaded.queue();
             case Failure.OutOfOrder _ -> "an earlier operation was not done";
             case Failure.NoState _ -> "this node has no data yet";

@@ -64,9 +64,8 @@ public final class Main {
         Thread.setDefaultUncaughtExceptionHandler(
                 (_, failure) -> log.error("a thread has ended: {}", failure.getMessage(), failure));
         try {
-            var node =
-                    NodeSupervisor.start(
-                            config, HostProcess.dedicated(failure -> halt(log, failure)));
+            var host = HostProcess.dedicated(failure -> halt(log, failure));
+            var node = NodeSupervisor.start(config, host);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
             reportUnusedClassArchive(log);
         } catch (StartupException why) {

@@ -20,7 +20,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -57,10 +56,8 @@ final class ClusterSurvey {
 
     /** The nodes that still lag in one of their groups. A later poll may find them caught up. */
     SortedSet<NodeId> lagging() {
-        return where(
-                (_, response) ->
-                        response.getGroupsList().stream()
-                                .anyMatch(group -> participates(group) && !isCaughtUp(group)));
+        Predicate<Group> lags = group -> participates(group) && !isCaughtUp(group);
+        return where(response -> response.getGroupsList().stream().anyMatch(lags));
     }
 
     /** Whether the node accepts plain-text peer connections. The node must have responded. */
@@ -109,18 +106,16 @@ final class ClusterSurvey {
             if (peer.condition().filter(its -> its != ReplicaCondition.SERVING).isPresent())
                 assumed.remove(peer.node());
         }
-        SortedSet<NodeId> serving =
-                where(
-                        (node, response) ->
-                                olderReleases.contains(node)
-                                        ? assumed.contains(node)
-                                        : response.getServingRingsList().contains(id.value()));
+        assumed.retainAll(olderReleases);
+        SortedSet<NodeId> serving = where(its -> its.getServingRingsList().contains(id.value()));
+        serving.removeAll(olderReleases);
+        serving.addAll(assumed);
         serving.retainAll(up());
         return new RingAvailability(ring, up(), serving);
     }
 
     private SortedSet<NodeId> up() {
-        return where((_, response) -> !response.getCannotWrite());
+        return where(response -> !response.getCannotWrite());
     }
 
     private static boolean participates(Group group) {
@@ -132,12 +127,12 @@ final class ClusterSurvey {
     }
 
     private SortedSet<NodeId> where(GroupId id, Predicate<Group> holds) {
-        return where((_, response) -> find(response, id).filter(holds).isPresent());
+        return where(response -> find(response, id).filter(holds).isPresent());
     }
 
-    private SortedSet<NodeId> where(BiPredicate<NodeId, ListGroupsResponse> holds) {
+    private SortedSet<NodeId> where(Predicate<ListGroupsResponse> holds) {
         SortedSet<NodeId> nodes = responders();
-        nodes.removeIf(node -> !holds.test(node, responses.get(node)));
+        nodes.removeIf(node -> !holds.test(responses.get(node)));
         return nodes;
     }
 
