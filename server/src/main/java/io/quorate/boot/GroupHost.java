@@ -189,12 +189,12 @@ final class GroupHost {
      */
     private boolean reserveDescriptors(KeyspaceLocation location) {
         FileDescriptorBudget descriptors = node.budgets().descriptors();
-        int stores = replicas.size() + closing.size() + 1;
+        int stores = replicas.all().size() + closing.size() + 1;
         if (stores <= descriptors.storesOpenedMax()) {
             divideDescriptors(stores);
             if (node.servers().connections() <= descriptors.clientConnections(stores)) return true;
         }
-        if (replicas.markWithoutDescriptors(location.group())) {
+        if (replicas.withoutDescriptors.add(location.group())) {
             LOG.error(
                     "cannot open group {} of keyspace {}, because this process may open only {}"
                             + " files: raise its limit (ulimit -n) and restart it",
@@ -221,8 +221,8 @@ final class GroupHost {
             unopened.remove(group);
             node.threads().journal().removeGroup(group);
         }
-        replicas.unmarkEnded(replicas.stored().directory());
-        divideDescriptors(replicas.size() + closing.size());
+        replicas.withoutDescriptors.removeIf(replicas.stored().directory()::hasEnded);
+        divideDescriptors(replicas.all().size() + closing.size());
     }
 
     private void host(KeyspaceLocation location, GroupStorage.LogSource log)

@@ -371,10 +371,10 @@ public final class Node implements AutoCloseable {
                 first.status(),
                 console.stats().get(),
                 threads.loop().mailboxDepth(),
-                threads.loop().refused() + network.servers().requestsRefused(),
+                threads.loop().refused() + network.memory().requests().refused(),
                 network.servers().connections(),
                 network.servers().connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
-                MetricsWiring.calls(network.servers().calls()),
+                MetricsWiring.calls(network.memory().stats()),
                 MetricsWiring.disk(first.served().journal().get(), storage.directory().path()),
                 threads.replicas().storeStats());
     }
@@ -441,7 +441,8 @@ public final class Node implements AutoCloseable {
             LOG.error("could not close the journal: {}", e.toString());
         }
         end(threads.loops());
-        network.servers().recycleBuffers();
+        // Only now that the event loop has ended may a later node reuse the buffer pool.
+        network.memory().recycleBuffers();
         threads.pool().close();
         audit.ifPresent(AuditFile::close);
         metrics.close();

@@ -96,7 +96,7 @@ final class NodeHealth {
     }
 
     private Progress progress(GroupId group) {
-        if (replicas.withoutDescriptors().contains(group)) return Progress.UNAVAILABLE;
+        if (replicas.withoutDescriptors.contains(group)) return Progress.UNAVAILABLE;
         return replicas.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
     }
 
@@ -124,7 +124,7 @@ final class NodeHealth {
         if (!scheduler.hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
         if (scheduler.isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
         scheduler.fence().map(Failure.Fenced::why).ifPresent(problems::add);
-        for (GroupId group : replicas.withoutDescriptors())
+        for (GroupId group : replicas.withoutDescriptors)
             problems.add("may open too few files for " + name(group));
         replicas.ofKind(HostedGroup.class).forEach(group -> addProblems(group, problems));
         replicas.ofKind(HostedRing.class).forEach(ring -> addProblems(ring.stats(), problems));

@@ -7,6 +7,7 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
 import io.quorate.api.grpc.GrpcServers;
+import io.quorate.api.grpc.LocalGroups;
 import io.quorate.api.grpc.ServiceContext;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
@@ -16,10 +17,9 @@ import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.storage.NodeStorage;
-import io.quorate.boot.storage.RosterFile;
 import io.quorate.call.CallListener;
+import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
-import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.peer.GrpcPeers;
 import io.quorate.peer.LocalNodeInfo;
@@ -29,7 +29,6 @@ import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +45,7 @@ record NodeNetwork(
         StandbyWiring standby,
         NodeHealth health,
         AccessControl access,
+        CallMemory memory,
         GrpcServers servers) {
 
     static NodeNetwork create(
@@ -74,9 +74,13 @@ record NodeNetwork(
                         movedTo(config));
         peers.directory().clocks().countTimeBy(BootTimeClock.ofThisMachine());
         metrics.watchClock(peers.directory().clocks()::ownOffset);
-        var host = new ReconcilerHost(replicas, peers);
         var reconciler =
-                new GroupReconciler(config.id(), storage.roster().directory(), scheduler, host);
+                new GroupReconciler(
+                        config.id(),
+                        storage.roster().directory(),
+                        scheduler,
+                        replicas::setRoster,
+                        peers.directory()::zones);
         var standby = new StandbyWiring(config, storage, threads, peers, reconciler, events);
         var health = new NodeHealth(replicas, reconciler, scheduler, events);
         CallListener calls = new CallCounter(metrics);
@@ -91,22 +95,30 @@ record NodeNetwork(
                         InstantSource.system(),
                         calls);
         if (config.users().areRequired()) access.requireUsers();
-        boolean takesPlainPeers = PlainTextPorts.exposed(config).contains(Port.PEER);
         var groups =
-                new LocalGroupsView(
-                        replicas, reconciler, scheduler, health, standby.driver(), takesPlainPeers);
+                new LocalGroups(
+                        reconciler,
+                        scheduler,
+                        standby.driver(),
+                        storage.first().state(),
+                        () -> replicas.ofKind(HostedGroup.class).map(HostedGroup::served).toList(),
+                        () -> replicas.ofKind(HostedRing.class).map(HostedRing::served).toList(),
+                        cluster -> replicas.haveSyncedMembers(reconciler.directory(), cluster),
+                        health::problems,
+                        PlainTextPorts.exposed(config).contains(Port.PEER));
+        CallMemory memory = storage.budgets().memory().newCallMemory();
         var services =
                 new ServiceContext(
                         threads.eventLoop(),
                         peers,
                         groups,
-                        storage.budgets().memory().newCallMemory(),
+                        memory,
                         threads.pool(),
                         storage.budgets().backups(),
                         calls,
                         loop::pausedNanos,
-                        scheduler::refusal,
                         access);
+        var origins = new OriginPolicy(config.httpHosts(config.addresses().clientListen()));
         var servers =
                 new GrpcServers(
                         services,
@@ -115,27 +127,13 @@ record NodeNetwork(
                         tls,
                         standby.driver().intercept(reconciler.rings().intercept(loop, peers)),
                         storage.budgets().descriptors().clientConnections(1),
-                        new OriginPolicy(config.httpHosts(config.addresses().clientListen()))
-                                ::isOwnHost,
+                        origins::isOwnHost,
                         config.operation().etcdVersion());
         servers.limitUsers(config.users().limits());
         audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
         MetricsWiring.watchUsers(metrics, access, audit);
-        return new NodeNetwork(tls, gate, peers, reconciler, standby, health, access, servers);
-    }
-
-    private record ReconcilerHost(ReplicaRegistry replicas, GrpcPeers peers)
-            implements GroupReconciler.Host {
-
-        @Override
-        public void follow(Directory directory, long epoch) {
-            replicas.setRoster(new RosterFile(directory, epoch));
-        }
-
-        @Override
-        public Map<NodeId, String> announcedZones() {
-            return peers.directory().zones();
-        }
+        return new NodeNetwork(
+                tls, gate, peers, reconciler, standby, health, access, memory, servers);
     }
 
     private static SortedMap<NodeId, String> movedTo(KvdConfig config) {

@@ -7,13 +7,13 @@ import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +29,10 @@ import java.util.stream.Stream;
  */
 final class ReplicaRegistry {
 
+    /** The groups and rings that stay closed for lack of file descriptors. */
+    final Set<GroupId> withoutDescriptors = new ConcurrentSkipListSet<>();
+
     private final Map<GroupId, HostedReplica> replicas = new ConcurrentSkipListMap<>();
-    private final Set<GroupId> withoutDescriptors = new ConcurrentSkipListSet<>();
     private volatile RosterFile roster;
     private volatile RosterFile stored;
     private volatile Runnable rosterListener = () -> {};
@@ -54,8 +56,8 @@ final class ReplicaRegistry {
         stored = durable;
     }
 
-    void setRoster(RosterFile newest) {
-        roster = newest;
+    void setRoster(Directory directory, long epoch) {
+        roster = new RosterFile(directory, epoch);
         rosterListener.run();
     }
 
@@ -81,10 +83,6 @@ final class ReplicaRegistry {
         return (HostedGroup) replicas.get(GroupId.FIRST);
     }
 
-    int size() {
-        return replicas.size();
-    }
-
     List<HostedReplica> all() {
         return List.copyOf(replicas.values());
     }
@@ -94,18 +92,10 @@ final class ReplicaRegistry {
         return replicas.values().stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /** The groups and rings that stay closed for lack of file descriptors. */
-    Set<GroupId> withoutDescriptors() {
-        return Collections.unmodifiableSet(withoutDescriptors);
-    }
-
-    /** Marks a group as closed for lack of file descriptors. Returns false if it already was. */
-    boolean markWithoutDescriptors(GroupId group) {
-        return withoutDescriptors.add(group);
-    }
-
-    void unmarkEnded(Directory directory) {
-        withoutDescriptors.removeIf(directory::hasEnded);
+    /** Whether this node holds every group and ring, and each has adopted these members. */
+    boolean haveSyncedMembers(Directory directory, Members cluster) {
+        return directory.locations().stream().allMatch(its -> replicas.containsKey(its.group()))
+                && all().stream().allMatch(replica -> replica.hasSyncedMembers(cluster));
     }
 
     /** Whether a disk quota has stopped a store's writes until this node restarts. */

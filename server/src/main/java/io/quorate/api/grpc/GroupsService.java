@@ -34,7 +34,7 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
 
     /** Lists the consensus groups and quorum keyspaces that the caller may see. */
     ListGroupsResponse list(Permit permit) {
-        List<ServedGroup> groups = localGroups.groups();
+        List<ServedGroup> groups = localGroups.groups().get();
         ServedGroup first = groups.getFirst();
         var headers = new ResponseHeaders(peers.self());
         var response = ListGroupsResponse.newBuilder().setHeader(first.header(headers));
@@ -42,11 +42,11 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
             if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
                 response.addGroups(describe(group, first.engineView().members()));
         }
-        for (ServedRing ring : localGroups.rings()) {
+        for (ServedRing ring : localGroups.rings().get()) {
             if (ring.status().get().condition() == ReplicaCondition.SERVING
                     && permit.sees(ring.id())) response.addServingRings(ring.id().value());
         }
-        return response.setCannotWrite(!localGroups.canWrite())
+        return response.setCannotWrite(!localGroups.scheduler().canWrite())
                 .setTakesPlainPeers(localGroups.takesPlainPeers())
                 .build();
     }

@@ -69,7 +69,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** This node's two gRPC servers, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
@@ -261,7 +260,7 @@ public final class GrpcServers {
                 new MemberForwarder(
                         channels,
                         context.links().self().node(),
-                        () -> local.groups().getFirst().engineView().members());
+                        () -> local.groups().get().getFirst().engineView().members());
         return new Router(
                 local::directory,
                 context.access().rights(),
@@ -372,15 +371,6 @@ public final class GrpcServers {
         context.access().remove(group);
     }
 
-    /** The number of requests that were refused for lack of memory. */
-    public long requestsRefused() {
-        return memory.requests().refused();
-    }
-
-    public CallMemory.Stats calls() {
-        return memory.stats();
-    }
-
     public int connections() {
         return clientConnections.count();
     }
@@ -461,18 +451,11 @@ public final class GrpcServers {
 
     /** Drops all connections abruptly, as a killed process does, and ends all calls. */
     public void abort() {
-        loop.execute(
-                () ->
-                        Stream.of(clientConnections, peerConnections)
-                                .forEach(ConnectionTracker::dropAll));
+        loop.execute(clientConnections::dropAll);
+        loop.execute(peerConnections::dropAll);
         clients.shutdown();
         peers.shutdown();
         stopNow(0);
-    }
-
-    /** Lets a later node in this JVM reuse the buffer pool. Call after the event loop has ended. */
-    public void recycleBuffers() {
-        memory.recycleBuffers();
     }
 
     private static void end(Server server, long waitMillis) {

@@ -162,7 +162,7 @@ final class KeyspacePlacement {
     io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
-        for (ServedRing held : localGroups.rings()) {
+        for (ServedRing held : localGroups.rings().get()) {
             if (held.keyspace().id() == keyspace.id())
                 return RingKeyspaceService.toWire(held, keyspace, ringOf(keyspace.id()));
         }
@@ -185,7 +185,7 @@ final class KeyspacePlacement {
      */
     List<Keyspace> keyspaces() {
         Map<GroupId, ServedGroup> held =
-                localGroups.groups().stream()
+                localGroups.groups().get().stream()
                         .collect(Collectors.toMap(ServedGroup::id, each -> each));
         List<Keyspace> all = new ArrayList<>();
         for (Keyspace listed : group.state().keyspaces().all()) {

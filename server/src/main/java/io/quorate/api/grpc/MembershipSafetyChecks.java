@@ -150,7 +150,7 @@ record MembershipSafetyChecks(
     }
 
     private List<RingStatus.Peer> ringPeers(GroupId id) {
-        return localGroups.rings().stream()
+        return localGroups.rings().get().stream()
                 .filter(ring -> ring.id().equals(id))
                 .flatMap(ring -> ring.status().get().peers().stream())
                 .toList();

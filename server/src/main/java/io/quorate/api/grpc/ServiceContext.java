@@ -12,7 +12,6 @@ import io.quorate.replica.snapshot.ByteRateLimiter;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * What the services of all groups share.
@@ -22,7 +21,6 @@ import java.util.function.Supplier;
  * @param calls is notified of the calls that clients make
  * @param pausedNanos how long the event loop has recently been paused, for example by garbage
  *     collection. A request that is read now may have waited that long in its socket
- * @param refusal why this node refuses every request, if it does
  */
 public record ServiceContext(
         EventLoop loop,
@@ -33,12 +31,11 @@ public record ServiceContext(
         ByteRateLimiter backups,
         CallListener calls,
         LongSupplier pausedNanos,
-        Supplier<Optional<Failure>> refusal,
         AccessControl access) {
 
     /** The failure of all calls, if this node has lost its disk. */
     Optional<Failure> lostDisk() {
-        return refusal.get().filter(Failure.DiskLost.class::isInstance);
+        return localGroups.scheduler().refusal().filter(Failure.DiskLost.class::isInstance);
     }
 
     /** Creates the service that serves backups of one group or quorum keyspace. */

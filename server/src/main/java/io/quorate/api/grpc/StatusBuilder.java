@@ -34,6 +34,8 @@ record StatusBuilder(
 
     StatusResponse of(ReplicaStatus replica, KeyValueMachine state, ReplicaPosition position) {
         EngineStatus engine = replica.engine();
+        Members members = engine.members();
+        int writeQuorum = Quorums.isFlexible(members) ? members.writeQuorum() : Members.MAJORITY;
         JournalStats journal = group.journal().get();
         var response =
                 StatusResponse.newBuilder()
@@ -50,21 +52,16 @@ record StatusBuilder(
                         .setFirstIndex(journal.firstIndex())
                         .setJournalBytes(journal.bytes())
                         .setStoreBytes(group.state().storeBytes())
-                        .setPhase(phase(engine.members()))
-                        .setWriteQuorum(
-                                Quorums.isFlexible(engine.members())
-                                        ? engine.members().writeQuorum()
-                                        : Members.MAJORITY)
+                        .setPhase(phase(members))
+                        .setWriteQuorum(writeQuorum)
                         .setCompactedRevision(replica.history().compacted())
                         .setRemovedRevision(replica.history().removed())
                         .setJournalSyncUs(journal.syncMicros())
                         .setClusterVersion(state.clusterVersion())
                         .setDigest(ByteString.copyFrom(state.digest().encode().toArray()));
-        for (var member : engine.members().members()) {
-            response.addMembers(describe(member, engine));
-        }
-        for (NodeId removed : engine.members().removed()) response.addRemovedIds(removed.name());
-        if (group.id().isFirst()) response.addAllProblems(localGroups.problems());
+        for (var member : members.members()) response.addMembers(describe(member, engine));
+        for (NodeId removed : members.removed()) response.addRemovedIds(removed.name());
+        if (group.id().isFirst()) response.addAllProblems(localGroups.problems().get());
         return response.build();
     }
 
@@ -169,7 +166,7 @@ record StatusBuilder(
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {
             case SETTLED ->
-                    !group.id().isFirst() || localGroups.haveSyncedMembers(members)
+                    !group.id().isFirst() || localGroups.haveSyncedMembers().test(members)
                             ? MembershipPhase.MEMBERSHIP_SETTLED
                             : MembershipPhase.MEMBERSHIP_CATCHING_UP;
             case CATCHING_UP -> MembershipPhase.MEMBERSHIP_CATCHING_UP;

@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Reconciles a node's groups with group 1, which holds the cluster's metadata. It makes the node
@@ -36,22 +38,6 @@ public final class GroupReconciler {
     /** The least time between two reconciliations. */
     private static final long RECONCILE_NANOS = 100_000_000;
 
-    /** The reconciler's interface to its node, through which it opens and closes replicas. */
-    public interface Host {
-
-        /**
-         * Persists the keyspace directory (the routing table). Then starts and stops replicas until
-         * this node's groups and rings match the directory exactly. This may take a while.
-         *
-         * @param epoch the number of restores and disaster failovers, as counted by the metadata
-         *     group (group 1). A new group starts in this epoch
-         */
-        void follow(Directory directory, long epoch);
-
-        /** The zones that this node and its peers have announced; empty for a node without one. */
-        Map<NodeId, String> announcedZones();
-    }
-
     /**
      * A copy of the keyspace directory (the routing table), as read from group 1. The index and the
      * epoch (restore count) are group 1's applied index and epoch at that moment.
@@ -59,7 +45,8 @@ public final class GroupReconciler {
     private record Seen(Directory directory, long index, long epoch) {}
 
     private final GroupScheduler scheduler;
-    private final Host host;
+    private final ObjLongConsumer<Directory> follow;
+    private final Supplier<Map<NodeId, String>> announcedZones;
     private final LeaderBalancer balancer;
     private final RingReconciler rings;
     private final TxnDriver txns;
@@ -77,12 +64,23 @@ public final class GroupReconciler {
 
     private long nextReconcileNanos = Long.MIN_VALUE;
 
-    /** {@code stored} is the keyspace directory as this node last saved it to disk. */
-    public GroupReconciler(NodeId self, Directory stored, GroupScheduler scheduler, Host host) {
+    /**
+     * @param stored the keyspace directory (the routing table) as this node last saved it to disk
+     * @param follow persists a directory, and then starts and stops replicas to match it exactly,
+     *     which may take a while. It also gets group 1's epoch, in which a new group starts
+     * @param announcedZones the zones of this node and its peers; empty for a node without one
+     */
+    public GroupReconciler(
+            NodeId self,
+            Directory stored,
+            GroupScheduler scheduler,
+            ObjLongConsumer<Directory> follow,
+            Supplier<Map<NodeId, String>> announcedZones) {
         this.self = self;
         this.directory = stored;
         this.scheduler = scheduler;
-        this.host = host;
+        this.follow = follow;
+        this.announcedZones = announcedZones;
         this.rings = new RingReconciler(scheduler, this);
         this.balancer = new LeaderBalancer(self);
         this.txns =
@@ -128,7 +126,7 @@ public final class GroupReconciler {
     /** The members' zones, as far as this node knows them. The directory may not have them yet. */
     public Zones zones() {
         Members cluster = first().engine.view().members();
-        return first().state.directory().zones().updated(cluster.ids(), host.announcedZones());
+        return first().state.directory().zones().updated(cluster.ids(), announcedZones.get());
     }
 
     ManagedGroup first() {
@@ -182,7 +180,7 @@ public final class GroupReconciler {
             unfollowed = waits ? Optional.of(next) : Optional.empty();
             if (waits) return;
             directory = next.directory;
-            host.follow(directory, next.epoch);
+            follow.accept(directory, next.epoch);
         }
     }
 

@@ -142,7 +142,12 @@ final class GroupReconcilerTest {
     }
 
     private GroupReconciler reconciler(Directory stored) {
-        return new GroupReconciler(N1, stored, scheduler, new RecordingHost(followed, told));
+        return new GroupReconciler(
+                N1,
+                stored,
+                scheduler,
+                (directory, _) -> followed.add(directory.version()),
+                () -> told);
     }
 
     private Group create(String name) {

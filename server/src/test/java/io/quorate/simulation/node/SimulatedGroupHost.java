@@ -2,7 +2,6 @@ package io.quorate.simulation.node;
 
 import io.quorate.core.BudgetShare;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.NodeId;
 import io.quorate.core.PeerBudgetShares;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Route;
@@ -52,7 +51,7 @@ import java.util.TreeSet;
  * Opens and closes the groups of a process for the production {@link GroupReconciler}, in the steps
  * that {@code boot.Hosting} takes. A fault may come between any two.
  */
-public final class SimulatedGroupHost implements GroupReconciler.Host {
+public final class SimulatedGroupHost {
 
     /** What the journal holds of a group, behind a state with these members. */
     private interface Log {
@@ -82,7 +81,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         world = groups.first().world();
         shares = shares(world.swarm());
         wanted = roster();
-        steward = new GroupReconciler(host.id(), wanted, residents, this);
+        steward = new GroupReconciler(host.id(), wanted, residents, this::follow, Map::of);
         standby = new SimulatedStandbyHost(process, groups, residents, steward).newDriver();
         residents.follow(standby::site, standby::wakeNanos);
         forPeers = standby.intercept(steward.rings().intercept(process, process));
@@ -183,13 +182,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         standby.run(nowNanos);
     }
 
-    @Override
-    public Map<NodeId, String> announcedZones() {
-        return Map.of();
-    }
-
-    @Override
-    public void follow(Directory directory, long epoch) {
+    private void follow(Directory directory, long epoch) {
         if (host.isWitness()) groups.directory().requireMatchesModel(host.id(), directory);
         InvariantViolation.require(
                 directory.version() > wanted.version(), "%s goes back to %s", host.id(), directory);
