@@ -20,6 +20,7 @@ import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.ScanRange;
 import io.quorate.core.engine.Members;
 import io.quorate.core.store.RowReader;
+import io.quorate.replica.dynamo.RingEnvelopeCodec.Kind;
 
 import java.util.List;
 import java.util.Map;
@@ -36,15 +37,9 @@ record RingMessageReader(RowReader from) {
     private static final int ROWS_MAX = 1_024;
 
     RingMessage message() {
-        return switch (from.choice(RingEnvelopeCodec.Kind.values())) {
-            case COORDINATE -> write();
-            case COORDINATE_WITH_TERMS ->
-                    withOptions(
-                            from.varint(),
-                            key(),
-                            Mutation.of(from.optional(from::sized)),
-                            new Row(List.of(), dots()));
-            case COORDINATE_MUTATION -> mutationOf(from.varint(), key(), row());
+        Kind kind = from.choice(Kind.values());
+        return switch (kind) {
+            case COORDINATE, COORDINATE_WITH_TERMS, COORDINATE_MUTATION -> coordinate(kind);
             case COORDINATED -> new RingMessage.Coordinated(from.varint(), reply());
             case MERGE -> new RingMessage.Merge(from.varint(), key(), row());
             case MERGED -> new RingMessage.Merged(from.varint());
@@ -66,12 +61,20 @@ record RingMessageReader(RowReader from) {
         };
     }
 
-    private RingMessage mutationOf(long id, Bytes key, Row observed) {
-        return withOptions(id, key, mutation(), observed);
-    }
-
-    /** Reads the rest of a forwarded write: its terms, and then its options. */
-    private RingMessage withOptions(long id, Bytes key, Mutation mutation, Row observed) {
+    /** Reads a forwarded write. Its oldest kind has no options, and implies their defaults. */
+    private RingMessage coordinate(Kind kind) {
+        long id = from.varint();
+        Bytes key = key();
+        Row observed;
+        Mutation mutation;
+        if (kind == Kind.COORDINATE_MUTATION) {
+            observed = row();
+            mutation = mutation();
+        } else {
+            mutation = Mutation.of(from.optional(from::sized));
+            observed = new Row(List.of(), dots());
+        }
+        boolean hasOptions = kind != Kind.COORDINATE;
         return new RingMessage.Coordinate(
                 id,
                 key,
@@ -81,8 +84,8 @@ record RingMessageReader(RowReader from) {
                 from.choice(RingRequest.QuorumMode.values()),
                 from.varint(),
                 session(),
-                from.varint(),
-                from.unsignedByte() == 1,
+                hasOptions ? from.varint() : RingRequest.SESSION_WAIT_NANOS,
+                hasOptions ? from.unsignedByte() == 1 : !observed.context().isEmpty(),
                 true);
     }
 
@@ -101,18 +104,6 @@ record RingMessageReader(RowReader from) {
         if (millis > Limits.TTL_NANOS_MAX / 1_000_000)
             throw from.malformed("has a time to live that is too long");
         return millis;
-    }
-
-    private RingMessage.Coordinate write() {
-        return new RingMessage.Coordinate(
-                from.varint(),
-                key(),
-                from.optional(from::sized),
-                dots(),
-                from.intVarint(),
-                from.choice(RingRequest.QuorumMode.values()),
-                from.varint(),
-                session());
     }
 
     private RingReply.WriteReply reply() {

@@ -2,7 +2,6 @@ package io.quorate.replica.dynamo;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.causal.Row;
@@ -20,7 +19,6 @@ import io.quorate.replica.dynamo.RingEnvelopeCodec.Kind;
 import io.quorate.replica.dynamo.RingEnvelopeCodec.MutationKind;
 import io.quorate.replica.dynamo.RingEnvelopeCodec.ReplyKind;
 
-import java.util.SortedMap;
 import java.util.TreeSet;
 
 /** Encodes the messages of a quorum keyspace, for {@link RingMessageReader} to decode. */
@@ -28,31 +26,25 @@ record RingMessageWriter(RowWriter to) {
 
     void message(RingMessage message) {
         switch (message) {
-            case RingMessage.Coordinate it when !it.isPlain() -> {
-                head(Kind.COORDINATE_MUTATION, it.id()).row(it.key(), it.observed());
-                mutation(it.mutation());
-                terms(it);
-                options(it);
-            }
-            case RingMessage.Coordinate it when it.equals(it.withoutOptions()) ->
-                    head(Kind.COORDINATE, it.id()).write(it);
-            case RingMessage.Coordinate it -> {
-                head(Kind.COORDINATE_WITH_TERMS, it.id()).write(it);
-                options(it);
-            }
+            case RingMessage.Coordinate it -> coordinate(it);
             case RingMessage.Coordinated it -> head(Kind.COORDINATED, it.id()).reply(it.reply());
             case RingMessage.Merge it -> head(Kind.MERGE, it.id()).row(it.key(), it.row());
             case RingMessage.Merged it -> head(Kind.MERGED, it.id());
-            case RingMessage.Fetch it ->
-                    head(Kind.FETCH, it.id()).span(it.span()).dots(it.requiredDots());
+            case RingMessage.Fetch(long id, ScanRange span, DotSet requiredDots) -> {
+                to.choice(Kind.FETCH).varint(id).sized(span.from()).sized(span.to());
+                RowCodec.write(to.varint(span.rowsMax()), requiredDots);
+            }
             case RingMessage.Fetched it ->
                     head(Kind.FETCHED, it.id()).page(it.page()).dots(it.lost());
             case RingMessage.Declined it -> head(Kind.DECLINED, it.id());
             case RingMessage.Compare it -> head(Kind.COMPARE).report(it.report());
             case RingMessage.Compared it -> head(Kind.COMPARED).report(it.report());
             case RingMessage.Pull it -> head(Kind.PULL).dots(it.wanted());
-            case RingMessage.Missing it ->
-                    head(Kind.MISSING).changes(it.changes()).page(it.page()).dots(it.closed());
+            case RingMessage.Missing it -> {
+                to.choice(Kind.MISSING)
+                        .map(it.changes(), (dot, key) -> to.varint(dot.number()).sized(key));
+                page(it.page()).dots(it.closed());
+            }
             case RingMessage.FullSyncRequest it ->
                     to.choice(Kind.WALK).varint(it.id()).sized(it.from());
             case RingMessage.FullSyncResponse it ->
@@ -78,10 +70,21 @@ record RingMessageWriter(RowWriter to) {
         return this;
     }
 
-    private void write(RingMessage.Coordinate write) {
-        to.sized(write.key()).optional(write.mutation().operand(), to::sized);
-        dots(write.observed().context());
-        terms(write);
+    /** Writes a forwarded write as the oldest kind of message that can hold it. */
+    private void coordinate(RingMessage.Coordinate write) {
+        boolean hasOptions = !write.isPlain() || !write.equals(write.withoutOptions());
+        if (write.isPlain()) {
+            head(hasOptions ? Kind.COORDINATE_WITH_TERMS : Kind.COORDINATE, write.id());
+            to.sized(write.key()).optional(write.mutation().operand(), to::sized);
+            dots(write.observed().context());
+        } else {
+            head(Kind.COORDINATE_MUTATION, write.id()).row(write.key(), write.observed());
+            mutation(write.mutation());
+        }
+        to.varint(write.w()).choice(write.quorumMode()).varint(write.timeoutNanos());
+        session(write.session());
+        if (hasOptions)
+            to.varint(write.sessionWaitNanos()).unsignedByte(write.hasContext() ? 1 : 0);
     }
 
     private void mutation(Mutation mutation) {
@@ -95,15 +98,6 @@ record RingMessageWriter(RowWriter to) {
             case Mutation.Remove it -> to.choice(MutationKind.REMOVE).sized(it.element());
             case Mutation.Expire _ -> throw new InvariantViolation("an expiry is not forwarded");
         }
-    }
-
-    private void options(RingMessage.Coordinate write) {
-        to.varint(write.sessionWaitNanos()).unsignedByte(write.hasContext() ? 1 : 0);
-    }
-
-    private void terms(RingMessage.Coordinate write) {
-        to.varint(write.w()).choice(write.quorumMode()).varint(write.timeoutNanos());
-        session(write.session());
     }
 
     private void reply(RingReply.WriteReply reply) {
@@ -126,8 +120,7 @@ record RingMessageWriter(RowWriter to) {
     private void receipt(RingReply.Receipt receipt) {
         to.varint(receipt.dot().number()).sized(receipt.context());
         to.varint(receipt.superseded()).varint(receipt.siblings());
-        to.list(receipt.replicas(), node -> to.text(node.name()));
-        to.list(receipt.hints(), node -> to.text(node.name()));
+        to.list(receipt.replicas(), to::node).list(receipt.hints(), to::node);
     }
 
     private void session(RingSession session) {
@@ -142,22 +135,10 @@ record RingMessageWriter(RowWriter to) {
         dots(report.reportedByReceiver());
     }
 
-    private RingMessageWriter span(ScanRange span) {
-        to.sized(span.from()).sized(span.to()).varint(span.rowsMax());
-        return this;
-    }
-
     private RingMessageWriter page(RowPage page) {
-        to.list(page.rows().entrySet(), each -> row(each.getKey(), each.getValue()));
+        to.map(page.rows(), this::row);
         to.optional(page.next(), to::sized);
         return dots(page.seen());
-    }
-
-    private RingMessageWriter changes(SortedMap<Dot, Bytes> changes) {
-        to.list(
-                changes.entrySet(),
-                each -> to.varint(each.getKey().number()).sized(each.getValue()));
-        return this;
     }
 
     void hint(Hint hint) {

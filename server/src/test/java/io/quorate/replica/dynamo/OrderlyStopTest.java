@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.dynamo.api.RingMessage;
-import io.quorate.core.dynamo.api.RingRequest;
-import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.dynamo.api.ScanRange;
 import io.quorate.replica.api.ReplicaInput;
 
@@ -19,15 +18,7 @@ import java.util.Optional;
 class OrderlyStopTest extends ScriptedRingFixture {
 
     private static RingMessage coordinate(int w) {
-        return new RingMessage.Coordinate(
-                1,
-                CART,
-                Optional.of(CART),
-                DotSet.NONE,
-                w,
-                RingRequest.QuorumMode.REPLICAS,
-                1_000_000_000,
-                RingSession.NONE);
+        return RingValues.coordinate(1, CART, Optional.of(CART), w, 1_000_000_000);
     }
 
     private void stop() {

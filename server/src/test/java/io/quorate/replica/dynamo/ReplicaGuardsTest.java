@@ -14,8 +14,8 @@ import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
-import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.placement.Zones;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -154,16 +154,8 @@ class ReplicaGuardsTest extends ScriptedRingFixture {
                 new RingMessage.NewRing(
                         cluster.ring.after(
                                 new RingChange.Follow(), List.of(a.id, b.id), Zones.NONE)));
-        var write =
-                new RingMessage.Coordinate(
-                        1,
-                        CART,
-                        Optional.of(CART),
-                        DotSet.NONE,
-                        1,
-                        RingRequest.QuorumMode.REPLICAS,
-                        1_000_000_000,
-                        RingSession.NONE);
+        var write = RingValues.coordinate(1, CART, Optional.of(CART), 1, 1_000_000_000);
+
         done(responds(RingMessage.Coordinated.class, outsider, a, write).getFirst().reply());
     }
 

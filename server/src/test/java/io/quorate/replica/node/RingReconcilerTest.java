@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.causal.DotSet;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
-import io.quorate.core.dynamo.api.RingRequest;
-import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.api.Outbox;
@@ -48,16 +46,8 @@ final class RingReconcilerTest implements Outbox {
 
     @Test
     void aForwardedWriteIsRefusedAndOtherMessagesAreDropped() {
-        var write =
-                new RingMessage.Coordinate(
-                        7,
-                        Bytes.utf8("cart"),
-                        Optional.empty(),
-                        DotSet.NONE,
-                        1,
-                        RingRequest.QuorumMode.REPLICAS,
-                        0,
-                        RingSession.NONE);
+        var write = RingValues.coordinate(7, Bytes.utf8("cart"), Optional.empty(), 1, 0);
+
         for (RingMessage message : List.of(new RingMessage.HintsWait(), write))
             fromPeers.post(RING, new ReplicaInput.FromPeer(N2, new RingEnvelope(1, message)));
 

@@ -7,7 +7,6 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.Row;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 
 /** The messages between members for a quorum keyspace. A response carries its request's id. */
@@ -52,30 +51,6 @@ public sealed interface RingMessage {
             boolean needsContext)
             implements RingMessage {
 
-        /** Creates the message in the form that members before cluster version 4 send. */
-        public Coordinate(
-                long id,
-                Bytes key,
-                Optional<Bytes> value,
-                DotSet context,
-                int w,
-                RingRequest.QuorumMode quorumMode,
-                long timeoutNanos,
-                RingSession session) {
-            this(
-                    id,
-                    key,
-                    Mutation.of(value),
-                    new Row(List.of(), context),
-                    w,
-                    quorumMode,
-                    timeoutNanos,
-                    session,
-                    RingRequest.SESSION_WAIT_NANOS,
-                    !context.isEmpty(),
-                    true);
-        }
-
         /** Whether members before cluster version 7 can decode this message. */
         public boolean isPlain() {
             return mutation.isPlain() && observed.siblings().isEmpty() && w > 0;
@@ -86,12 +61,15 @@ public sealed interface RingMessage {
             return new Coordinate(
                     id,
                     key,
-                    mutation.operand(),
-                    observed.context(),
+                    Mutation.of(mutation.operand()),
+                    new Row(List.of(), observed.context()),
                     w,
                     quorumMode,
                     timeoutNanos,
-                    session);
+                    session,
+                    RingRequest.SESSION_WAIT_NANOS,
+                    !observed.context().isEmpty(),
+                    true);
         }
 
         public int bytes() {

@@ -2,6 +2,7 @@ package io.quorate.core.dynamo.api;
 
 import io.quorate.core.BudgetShare;
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Row;
 import io.quorate.core.clock.ClockReading;
 
 import java.util.Optional;
@@ -28,6 +29,23 @@ public final class RingValues {
             RingRequest.Options options) {
         return new RingRequest.Write(
                 key, Mutation.of(value), context, quorumMode, options, OptionalInt.empty());
+    }
+
+    /** A forwarded put or delete with W replicas, as members before cluster version 4 send it. */
+    public static RingMessage.Coordinate coordinate(
+            long id, Bytes key, Optional<Bytes> value, int w, long timeoutNanos) {
+        return new RingMessage.Coordinate(
+                id,
+                key,
+                Mutation.of(value),
+                Row.NONE,
+                w,
+                RingRequest.QuorumMode.REPLICAS,
+                timeoutNanos,
+                RingSession.NONE,
+                RingRequest.SESSION_WAIT_NANOS,
+                false,
+                true);
     }
 
     /** Memory budgets for a ring that does not run inside a node. */
