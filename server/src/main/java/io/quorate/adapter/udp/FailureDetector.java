@@ -115,16 +115,12 @@ public final class FailureDetector {
 
     private void execute(SwimEffect effect) {
         switch (effect) {
-            case SwimEffect.Send(SwimMessage message, SwimTransport transport) ->
-                    send(message.to(), codec.encode(message), transport);
+            case SwimEffect.Send(SwimMessage message, SwimTransport transport) -> {
+                ByteBuffer bytes = codec.encode(message);
+                if (transport == SwimTransport.LINK) host.sendOnLink(message.to(), bytes);
+                else sendDatagram(message.to(), bytes);
+            }
             case SwimEffect.LivenessChanged change -> host.livenessChanged(change);
-        }
-    }
-
-    private void send(NodeId to, ByteBuffer bytes, SwimTransport transport) {
-        switch (transport) {
-            case DATAGRAM -> sendDatagram(to, bytes);
-            case LINK -> host.sendOnLink(to, bytes);
         }
     }
 
@@ -138,9 +134,8 @@ public final class FailureDetector {
         if ((alarm.isPresent() && nanos == alarmNanos) || loop.isShuttingDown()) return;
         alarm.ifPresent(other -> other.cancel(false));
         alarmNanos = nanos;
-        alarm =
-                Optional.of(
-                        loop.schedule(this::wake, nanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+        long delayNanos = nanos - System.nanoTime();
+        alarm = Optional.of(loop.schedule(this::wake, delayNanos, TimeUnit.NANOSECONDS));
     }
 
     private void wake() {

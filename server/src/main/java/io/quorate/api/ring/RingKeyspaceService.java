@@ -123,13 +123,7 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
     private void repair(
             RepairKeyspaceRequest request, StreamObserver<RepairKeyspaceResponse> call) {
         ring.checkServes(request.getName());
-        var options =
-                new RingRequest.Options(
-                        OptionalInt.empty(),
-                        0,
-                        RingSession.NONE,
-                        RingRequest.SESSION_WAIT_NANOS,
-                        false);
+        var options = new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE, 0, false);
         replies.submit(
                 new RingRequest.Repair(options),
                 RingReply.Compared.class,

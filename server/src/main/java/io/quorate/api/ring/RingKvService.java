@@ -13,6 +13,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
+import io.quorate.core.Bytes;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
@@ -67,12 +68,10 @@ public final class RingKvService implements BindableService {
 
     void put(PutRequest request, StreamObserver<PutResponse> call) {
         RingRequestOptions asked = requests.put(request);
-        RingRequest write =
-                asked.write(
-                        Requests.key(request.getKey()),
-                        new Mutation.Put(Requests.bytes(request.getValue()), request.getTtlMs()));
+        Bytes key = Requests.key(request.getKey());
+        var put = new Mutation.Put(Requests.bytes(request.getValue()), request.getTtlMs());
         submit(
-                write,
+                asked.write(key, put),
                 RingReply.Done.class,
                 call,
                 done -> PutResponse.newBuilder().setHeader(replies.ofWrite(asked, done)).build());
@@ -88,15 +87,13 @@ public final class RingKvService implements BindableService {
                     case REMOVE -> new Mutation.Remove(Requests.bytes(request.getRemove()));
                     case UPDATE_NOT_SET -> throw GrpcErrors.invalid("the request has no update");
                 };
-        submit(
-                asked.write(Requests.key(request.getKey()), mutation),
-                RingReply.Done.class,
-                call,
-                done ->
-                        UpdateResponse.newBuilder()
-                                .setHeader(replies.ofWrite(asked, done))
-                                .setSum(done.sum().orElse(0))
-                                .build());
+        RingRequest write = asked.write(Requests.key(request.getKey()), mutation);
+        submit(write, RingReply.Done.class, call, done -> toUpdated(asked, done));
+    }
+
+    private UpdateResponse toUpdated(RingRequestOptions asked, RingReply.Done done) {
+        var response = UpdateResponse.newBuilder().setHeader(replies.ofWrite(asked, done));
+        return response.setSum(done.sum().orElse(0)).build();
     }
 
     void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
@@ -110,15 +107,12 @@ public final class RingKvService implements BindableService {
             submit(write.read(settings), RingReply.Found.class, call, this::toContext);
             return;
         }
-        submit(
-                write,
-                RingReply.Done.class,
-                call,
-                done ->
-                        DeleteResponse.newBuilder()
-                                .setHeader(replies.ofWrite(asked, done))
-                                .setDeleted(Math.min(1, done.receipt().superseded()))
-                                .build());
+        submit(write, RingReply.Done.class, call, done -> toDeleted(asked, done));
+    }
+
+    private DeleteResponse toDeleted(RingRequestOptions asked, RingReply.Done done) {
+        var response = DeleteResponse.newBuilder().setHeader(replies.ofWrite(asked, done));
+        return response.setDeleted(Math.min(1, done.receipt().superseded())).build();
     }
 
     /**
@@ -127,10 +121,8 @@ public final class RingKvService implements BindableService {
      */
     private DeleteResponse toContext(RingReply.Found found) {
         int deleted = found.items().getFirst().values().isEmpty() ? 0 : 1;
-        return DeleteResponse.newBuilder()
-                .setHeader(replies.ofContext(found))
-                .setDeleted(deleted)
-                .build();
+        var response = DeleteResponse.newBuilder().setHeader(replies.ofContext(found));
+        return response.setDeleted(deleted).build();
     }
 
     void get(GetRequest request, StreamObserver<GetResponse> call) {

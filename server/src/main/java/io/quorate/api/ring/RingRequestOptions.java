@@ -37,14 +37,6 @@ record RingRequestOptions(
     /** The options for the next page of a range, with the updated session. */
     RingRequestOptions forNextPage(RingSession session) {
         if (token.isEmpty()) return this;
-        return new RingRequestOptions(
-                context,
-                token,
-                new RingRequest.Options(
-                        terms.quorum(),
-                        terms.timeoutNanos(),
-                        session,
-                        terms.sessionWaitNanos(),
-                        terms.needsContext()));
+        return new RingRequestOptions(context, token, terms.with(terms.quorum(), session));
     }
 }

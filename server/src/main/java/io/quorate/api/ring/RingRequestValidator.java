@@ -79,22 +79,16 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
         Optional<SessionTokenState> token = headers.session(context);
         token.ifPresent(its -> its.refuseOrderAfterGroups(context.getGuaranteesList()));
         QuorumOptions options = context.getQuorum();
-        return validated(
-                context,
-                token,
-                options.hasW() ? OptionalInt.of(options.getW()) : OptionalInt.empty());
+        OptionalInt w = options.hasW() ? OptionalInt.of(options.getW()) : OptionalInt.empty();
+        return validated(context, token, w);
     }
 
     RingRequestOptions range(RangeRequest request) {
         RingRequestOptions validated = read(request.getContext());
         Requests.checkRange(request);
-        if ((request.getMinModRevision()
-                        | request.getMaxModRevision()
-                        | request.getMinCreateRevision()
-                        | request.getMaxCreateRevision())
-                != 0) {
-            throw KeyspaceErrors.needsConsensus("revisions");
-        }
+        long modBounds = request.getMinModRevision() | request.getMaxModRevision();
+        long createBounds = request.getMinCreateRevision() | request.getMaxCreateRevision();
+        if (modBounds != 0 || createBounds != 0) throw KeyspaceErrors.needsConsensus("revisions");
         if (request.getSortValue() != 0 || request.getOrderValue() != 0) {
             throw GrpcErrors.unsupported(
                     "a quorum keyspace lists its keys only in ascending order: sort"

@@ -102,10 +102,8 @@ public final class RingRequests {
         Ring.Target now =
                 ring.target().orElseGet(() -> new Ring.Target(ring.settings(), ring.replicas()));
         int named = request.getReplicasCount();
-        int copies =
-                request.hasCopies()
-                        ? request.getCopies()
-                        : named > 0 ? named : now.settings().copies();
+        int usual = named > 0 ? named : now.settings().copies();
+        int copies = request.hasCopies() ? request.getCopies() : usual;
         try {
             RingSettings settings = settings(request, now.settings(), copies);
             if (named == 0 && copies == now.settings().copies())
@@ -131,11 +129,8 @@ public final class RingRequests {
 
     private static RingSettings settings(
             AlterKeyspaceRequest request, RingSettings now, int copies) {
-        IntUnaryOperator kept =
-                old ->
-                        old == RingSettings.majority(now.copies())
-                                ? RingSettings.majority(copies)
-                                : old;
+        int oldMajority = RingSettings.majority(now.copies());
+        IntUnaryOperator kept = old -> old == oldMajority ? RingSettings.majority(copies) : old;
         int r = request.hasR() ? request.getR() : kept.applyAsInt(now.r());
         int w = request.hasW() ? request.getW() : kept.applyAsInt(now.w());
         var next = RingSettings.requested(copies, r, w, now.conflict());
@@ -150,13 +145,10 @@ public final class RingRequests {
     private static List<NodeId> named(List<String> names, int copies, Collection<NodeId> voters) {
         List<NodeId> replicas =
                 voters.stream().filter(voter -> names.contains(voter.name())).toList();
-        if (replicas.size() != copies || names.size() != copies)
-            throw GrpcErrors.invalid(
-                    "the replicas must be "
-                            + copies
-                            + " different voting members, of "
-                            + String.join(", ", RingResponses.names(List.copyOf(voters))));
-        return replicas;
+        if (replicas.size() == copies && names.size() == copies) return replicas;
+        String all = String.join(", ", RingResponses.names(List.copyOf(voters)));
+        throw GrpcErrors.invalid(
+                "the replicas must be " + copies + " different voting members, of " + all);
     }
 
     /**

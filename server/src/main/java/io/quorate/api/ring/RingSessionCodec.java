@@ -22,11 +22,9 @@ final class RingSessionCodec {
      * guarantee or a malformed floor.
      */
     static RingSession session(RingFloor floor, List<SessionGuarantee> requested) {
-        var guarantees =
-                requested.isEmpty()
-                        ? EnumSet.allOf(RingSession.Guarantee.class)
-                        : EnumSet.copyOf(
-                                requested.stream().map(RingSessionCodec::guarantee).toList());
+        var guarantees = EnumSet.allOf(RingSession.Guarantee.class);
+        if (!requested.isEmpty())
+            guarantees.retainAll(requested.stream().map(RingSessionCodec::guarantee).toList());
         return new RingSession(dots(floor.getReadList()), dots(floor.getWrittenList()), guarantees);
     }
 

@@ -64,11 +64,9 @@ public final class RingCodec {
     }
 
     private static RingSettings settings(int copies, RowReader from) {
-        return new RingSettings(
-                copies,
-                from.intVarint(),
-                from.intVarint(),
-                from.choice(RingSettings.Conflict.values()));
+        int r = from.intVarint();
+        int w = from.intVarint();
+        return new RingSettings(copies, r, w, from.choice(RingSettings.Conflict.values()));
     }
 
     public static Optional<Ring.Target> target(RowReader from) {

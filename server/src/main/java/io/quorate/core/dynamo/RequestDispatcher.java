@@ -54,14 +54,10 @@ record RequestDispatcher(
                     else callback.accept(reply);
                 };
         long deadline = ctx.timers.nowNanos() + left;
+        RingSession session = options.session();
+        long waitNanos = options.sessionWaitNanos();
         var callContext =
-                new CallContext(
-                        quorum,
-                        deadline,
-                        options.session(),
-                        options.sessionWaitNanos(),
-                        options.needsContext(),
-                        then);
+                new CallContext(quorum, deadline, session, waitNanos, options.needsContext(), then);
         switch (call) {
             case RingRequest.Get get -> reads.get(get, callContext);
             case RingRequest.Range range -> reads.range(range, callContext);

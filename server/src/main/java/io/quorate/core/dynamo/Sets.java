@@ -24,11 +24,8 @@ final class Sets {
     static final RingReply.Refused FULL =
             new RingReply.Refused(
                     RingReply.Reason.TOO_LARGE,
-                    "a set has at most "
-                            + ELEMENTS_MAX
-                            + " elements, of "
-                            + BYTES_MAX
-                            + " bytes together");
+                    "a set has at most %s elements, of %s bytes together"
+                            .formatted(ELEMENTS_MAX, BYTES_MAX));
 
     private Sets() {}
 
@@ -39,16 +36,13 @@ final class Sets {
     /** The set as clients see it: each element once, sorted, with its latest expiry. */
     static List<Sibling> visibleValues(List<Sibling> siblings) {
         SortedMap<Bytes, Sibling> elements = new TreeMap<>();
-        for (Sibling sibling : siblings) {
-            elements.merge(
-                    sibling.value().orElseThrow(),
-                    sibling,
-                    (one, other) ->
-                            other.expiresMillis() == 0 || one.isExpiredAt(other.expiresMillis())
-                                    ? other
-                                    : one);
-        }
+        for (Sibling each : siblings)
+            elements.merge(each.value().orElseThrow(), each, Sets::longerLived);
         return List.copyOf(elements.values());
+    }
+
+    private static Sibling longerLived(Sibling one, Sibling other) {
+        return other.expiresMillis() == 0 || one.isExpiredAt(other.expiresMillis()) ? other : one;
     }
 
     /**

@@ -250,15 +250,14 @@ final class WriteForwarder {
             sent.put(id, this);
             candidates.remove(to);
             deadline.set(left, () -> giveUp(id, to));
+            boolean usesDefaultW = write.options().quorum().isEmpty() && ctx.hasTypes();
             var message =
                     new RingMessage.Coordinate(
                             id,
                             write.key(),
                             write.mutation(),
                             observed,
-                            write.options().quorum().isEmpty() && ctx.hasTypes()
-                                    ? 0
-                                    : callContext.quorum(),
+                            usesDefaultW ? 0 : callContext.quorum(),
                             write.quorumMode(),
                             left - left / 10,
                             callContext.session(),

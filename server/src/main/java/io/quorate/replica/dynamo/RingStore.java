@@ -84,10 +84,8 @@ public final class RingStore implements RowStore {
      * keyspace. Returns false if the store refuses the write for now.
      */
     public static boolean restore(Store store, Ring restored, NodeId self) {
-        RingMetadata saved =
-                new RingStore(store, RingLimits.defaults())
-                        .metadata()
-                        .orElseGet(() -> RingMetadata.initial(restored, self));
+        Optional<RingMetadata> stored = new RingStore(store, RingLimits.defaults()).metadata();
+        RingMetadata saved = stored.orElseGet(() -> RingMetadata.initial(restored, self));
         StoreBatch batch = store.batch();
         RedoRecord.set(batch, saved.restored(restored));
         return store.write(batch);
@@ -211,13 +209,11 @@ public final class RingStore implements RowStore {
     @Override
     public List<Hint> hints(int seat, int countMax) {
         List<Hint> hints = new ArrayList<>();
-        scan(
-                HISTORY,
-                RingStoreLayout.hintPrefix(seat),
-                RingStoreLayout.hintPrefix(seat + 1),
-                new PageBudget(limits, countMax),
+        BiConsumer<Bytes, Bytes> add =
                 (storeKey, stored) ->
-                        hints.add(new RingMessageReader(reader(storeKey, stored)).hint()));
+                        hints.add(new RingMessageReader(reader(storeKey, stored)).hint());
+        Bytes end = RingStoreLayout.hintPrefix(seat + 1);
+        scan(HISTORY, RingStoreLayout.hintPrefix(seat), end, new PageBudget(limits, countMax), add);
         return hints;
     }
 

@@ -77,12 +77,9 @@ public record RingMetadata(
     }
 
     public RingMetadata withoutRows() {
+        var onlyHints = new RepairBacklog(0, backlog.hints, backlog.hintBytes);
         return new RingMetadata(
-                ring,
-                new DataState.Incomplete(),
-                NodeClock.NONE,
-                RowTotals.NONE,
-                new RepairBacklog(0, backlog.hints, backlog.hintBytes));
+                ring, new DataState.Incomplete(), NodeClock.NONE, RowTotals.NONE, onlyHints);
     }
 
     RingMetadata with(Ring next) {
@@ -111,8 +108,7 @@ public record RingMetadata(
     }
 
     public RingMetadata plusHints(int count, long bytes) {
-        return with(
-                new RepairBacklog(
-                        backlog.changesBytes, backlog.hints + count, backlog.hintBytes + bytes));
+        long hints = backlog.hints + count;
+        return with(new RepairBacklog(backlog.changesBytes, hints, backlog.hintBytes + bytes));
     }
 }

@@ -32,7 +32,14 @@ public sealed interface RingRequest {
             long timeoutNanos,
             RingSession session,
             long sessionWaitNanos,
-            boolean needsContext) {}
+            boolean needsContext) {
+
+        /** The options for a further step of the same request. */
+        public Options with(OptionalInt stepQuorum, RingSession stepSession) {
+            return new Options(
+                    stepQuorum, timeoutNanos, stepSession, sessionWaitNanos, needsContext);
+        }
+    }
 
     /** Whether a read waits for its read repair. */
     enum RepairMode {
@@ -91,14 +98,7 @@ public sealed interface RingRequest {
                             && (w >= settings.r() || settings.conflict().isDataType());
             int replicas = r.orElse(Math.clamp(w, 1, settings.r()));
             OptionalInt quorum = isDefault ? OptionalInt.empty() : OptionalInt.of(replicas);
-            var ofRead =
-                    new Options(
-                            quorum,
-                            options.timeoutNanos,
-                            session,
-                            options.sessionWaitNanos,
-                            options.needsContext);
-            return new Get(key, RepairMode.BACKGROUND, ofRead);
+            return new Get(key, RepairMode.BACKGROUND, options.with(quorum, session));
         }
     }
 
