@@ -57,7 +57,7 @@ final class DotAllocator {
     }
 
     private long byClock() {
-        return Math.clamp(ctx.wallMillis() / 1_000 - FIRST_SECOND, 1, BY_CLOCK_MAX);
+        return Math.clamp(ctx.time().wallMillis() / 1_000 - FIRST_SECOND, 1, BY_CLOCK_MAX);
     }
 
     void markIssued(Dot dot) {

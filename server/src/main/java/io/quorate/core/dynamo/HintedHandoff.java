@@ -29,7 +29,7 @@ final class HintedHandoff {
 
     /** Stores a hint. Without space it is dropped, and anti-entropy delivers the write later. */
     void store(NodeId from, RingMessage.KeepHint request) {
-        var hint = new Hint(request.hint(), request.key(), request.row(), ctx.wallMillis());
+        var hint = new Hint(request.hint(), request.key(), request.row(), ctx.time().wallMillis());
         if (changing.contains(hint.id()) || hint.id().seat() >= ctx.ring().seats().size()) return;
         long freeBytes = ctx.limits.hintBytesMax() - buffer.metadata().backlog().hintBytes();
         if (!ctx.acceptsEdits() || hint.bytes() > Math.min(freeBytes, RowMerger.ROW_BYTES_MAX)) {
@@ -62,7 +62,7 @@ final class HintedHandoff {
     }
 
     private boolean hasExpired(Hint hint) {
-        return ctx.wallMillis() - hint.storedMillis() > HINT_TTL_MILLIS;
+        return ctx.time().wallMillis() - hint.storedMillis() > HINT_TTL_MILLIS;
     }
 
     /**

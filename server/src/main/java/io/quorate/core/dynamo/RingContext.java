@@ -7,7 +7,7 @@ import io.quorate.core.causal.ContextSigner;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.clock.ClockReading;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.dynamo.api.Quota;
+import io.quorate.core.dynamo.api.ClusterUpdate.Quota;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingEffect;
 import io.quorate.core.dynamo.api.RingEnvelope;
@@ -51,10 +51,11 @@ final class RingContext {
     final ClockExchange clockExchange;
     final Map<RingStatus.Count, Long> counts = new EnumMap<>(RingStatus.Count.class);
 
-    // The hosting node sets these three fields. hasSpace is false while the disk is full.
+    // The hosting node sets these four fields. hasSpace is false while the disk is full.
     Quota quota = Quota.NONE;
     int clusterVersion = ClusterVersion.WITH_GROUPS;
     boolean hasSpace = true;
+    boolean isDiskStalled;
 
     private final List<RingEffect> effects = new ArrayList<>();
     private final Timers.Timer nextTick = timers.timer();
@@ -193,10 +194,6 @@ final class RingContext {
 
     ClockReading time() {
         return time;
-    }
-
-    long wallMillis() {
-        return time.wallMillis();
     }
 
     /** Accounts for memory that open requests use. A negative number releases it. */

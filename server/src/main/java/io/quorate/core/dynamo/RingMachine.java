@@ -119,7 +119,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
                 ctx.hasSpace = hasSpace;
                 ctx.scheduleTick();
             }
-            case RingInput.DiskStall disk -> writeCoordinator.onDiskStall(disk);
+            case RingInput.DiskStall(boolean isStalled) -> ctx.isDiskStalled = isStalled;
             case RingInput.Drain() -> ctx.shutdown.begin();
             case RingInput.JournalHole() -> bootstrap.onDataLoss("its journal has lost entries");
             case RingInput.TurnEnds() -> {
@@ -133,7 +133,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         switch (update) {
             case ClusterUpdate.RingChanged(Ring ring) -> adopt(ring);
             case ClusterUpdate.VersionChanged(int version) -> ctx.clusterVersion = version;
-            case ClusterUpdate.QuotaChanged changed -> ctx.quota = changed.quota();
+            case ClusterUpdate.Quota quota -> ctx.quota = quota;
             case ClusterUpdate.DownChanged(List<NodeId> down) -> ctx.peerSelector.setDown(down);
             case ClusterUpdate.MembersChanged(List<NodeId> members) -> {
                 ctx.peerSelector.setMembers(members);

@@ -44,25 +44,13 @@ final class RowMerger {
     /** Counts the keys and bytes of all rows anew, in key order, while writes go on. */
     static final class Recount {
 
-        private Bytes position = Bytes.EMPTY;
-        private RowTotals totals = RowTotals.NONE;
-        private boolean hasStrays;
-
         /** The first key that is not counted yet. */
-        Bytes position() {
-            return position;
-        }
+        Bytes position = Bytes.EMPTY;
 
-        RowTotals totals() {
-            return totals;
-        }
+        RowTotals totals = RowTotals.NONE;
 
-        /**
-         * Whether a row stored during this recount had a write id that the version vector lacked.
-         */
-        boolean hasStrays() {
-            return hasStrays;
-        }
+        /** Whether a row stored meanwhile had a write id that the version vector lacked. */
+        boolean hasStrays;
 
         void add(RowPage page) {
             page.rows().forEach((key, row) -> totals = totals.plus(RowTotals.of(key, row)));

@@ -138,7 +138,7 @@ final class RowScrubber {
         if ((adopts || isCorrupt()) && !ctx.acceptsEdits()) return;
         RowMerger.Recount count = recount.orElseThrow();
         try {
-            RowPage page = buffer.page(count.position(), Optional.empty());
+            RowPage page = buffer.page(count.position, Optional.empty());
             if (adopts) page.rows().forEach(this::adopt);
             count.add(page);
             boolean isUrgent = adopts || isCorrupt() || !waiting.isEmpty();
@@ -167,13 +167,12 @@ final class RowScrubber {
         if (isCorrupt()) {
             // Clear the cache, or the repair would skip rows that are cached but lost on disk.
             ctx.stored.clearCache();
-            buffer.change(buffer.metadata().with(count.totals()).with(new DataState.Incomplete()));
-        } else if (!count.totals().equals(buffer.metadata().totals())) {
+            buffer.change(buffer.metadata().with(count.totals).with(new DataState.Incomplete()));
+        } else if (!count.totals.equals(buffer.metadata().totals())) {
             onCorruption("its rows do not add up to their digest");
             return;
         }
-        if (adopts && !count.hasStrays())
-            ctx.merger.setClock(buffer.clock().withStrays(DotSet.NONE));
+        if (adopts && !count.hasStrays) ctx.merger.setClock(buffer.clock().withStrays(DotSet.NONE));
         recount = Optional.empty();
         next.set(PERIOD_NANOS, this::begin);
         fresh.set(FRESH_NANOS, () -> {});

@@ -8,7 +8,6 @@ import io.quorate.core.causal.Row;
 import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.ReplicaCondition;
-import io.quorate.core.dynamo.api.RingInput;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingMessage.Coordinate;
 import io.quorate.core.dynamo.api.RingRefusals;
@@ -58,16 +57,11 @@ final class WriteCoordinator {
     private final Queue<UnsyncedWrite> unsynced = new ArrayDeque<>();
 
     private long writes;
-    private boolean isDiskStalled;
 
     WriteCoordinator(RingContext ctx, RowReplicator replicator) {
         this.ctx = ctx;
         this.localWriter = new LocalWriter(ctx);
         this.replicator = replicator;
-    }
-
-    void onDiskStall(RingInput.DiskStall disk) {
-        isDiskStalled = disk.isStalled();
     }
 
     void onCoordinate(NodeId from, Coordinate write) {
@@ -113,15 +107,9 @@ final class WriteCoordinator {
     private void admit(Coordinate write, long timeoutNanos, Consumer<RingReply> then) {
         long deadline = ctx.timers.nowNanos() + timeoutNanos;
         int w = ctx.w(write.w());
-        admit(
-                write,
-                new CallContext(
-                        w,
-                        deadline,
-                        write.session(),
-                        write.sessionWaitNanos(),
-                        write.needsContext(),
-                        then));
+        RingSession session = write.session();
+        long waitNanos = write.sessionWaitNanos();
+        admit(write, new CallContext(w, deadline, session, waitNanos, write.needsContext(), then));
     }
 
     private void admit(Coordinate write, CallContext callContext) {
@@ -135,7 +123,7 @@ final class WriteCoordinator {
     private Optional<RingReply.Refused> whyRefuse(Coordinate write) {
         if (!ctx.is(ReplicaCondition.SERVING) || ctx.shutdown.isBegun())
             return Optional.of(RingRefusals.NOT_SERVING);
-        if (isDiskStalled) return Optional.of(RingRefusals.DISK_STALLED);
+        if (ctx.isDiskStalled) return Optional.of(RingRefusals.DISK_STALLED);
         if (write.mutation().isDelete() ? !ctx.hasSpaceForDeletes() : !ctx.hasSpace)
             return Optional.of(RingRefusals.NO_SPACE);
         if (ctx.buffer.isCongested() || ctx.isOverMemoryLimit())

@@ -52,7 +52,13 @@ final class RingLog {
     private long syncedIndex;
     private long appliedIndex;
     private long journalledVersion = -1;
+
+    /**
+     * Whether the journal has lost entries. Writing the next entry clears the journal's mark of the
+     * loss. So that entry must record the loss in the replica's state, or it would be forgotten.
+     */
     private boolean hasHole;
+
     private boolean isFetching;
     private boolean isStalled;
 
@@ -85,14 +91,6 @@ final class RingLog {
 
     boolean hasRecovered() {
         return appliedIndex >= recoveredIndex;
-    }
-
-    /**
-     * Whether the journal has lost entries. Writing the next entry clears the journal's mark of the
-     * loss. So that entry must record the loss in the replica's state, or it would be forgotten.
-     */
-    boolean hasHole() {
-        return hasHole;
     }
 
     void append(RingEffect.Persist persist) {

@@ -90,7 +90,7 @@ public final class RingReplica implements GroupReplica {
         this.flusher = new RingFlusher(group, ports, limits.flushBytes(), recovered.base());
         this.log = new RingLog(group, store, rows, recovered, ports.journal(), flusher, limits);
         earlyInputs.add(new RingInput.ClusterChanged(new ClusterUpdate.RingChanged(ring)));
-        if (log.hasHole()) earlyInputs.add(new RingInput.JournalHole());
+        if (recovered.hole().isPresent()) earlyInputs.add(new RingInput.JournalHole());
     }
 
     /** The newest known ring configuration. It may be ahead of the node's keyspace directory. */

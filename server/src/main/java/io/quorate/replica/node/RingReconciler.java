@@ -9,7 +9,6 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.ClusterUpdate;
-import io.quorate.core.dynamo.api.Quota;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
@@ -84,8 +83,8 @@ public final class RingReconciler {
             sendUpdates(ring, view, location.ring().orElseThrow(), location.hosts(cluster));
             if (!view.limits.equals(location.keyspace().limits())) {
                 view.limits = location.keyspace().limits();
-                var quota = new Quota(view.limits.keysMax(), view.limits.bytesMax());
-                update(ring, new ClusterUpdate.QuotaChanged(quota));
+                var quota = new ClusterUpdate.Quota(view.limits.keysMax(), view.limits.bytesMax());
+                update(ring, quota);
             }
             adoptIfAhead(ring);
             moveToVoters(ring);

@@ -112,7 +112,7 @@ class ValueTypesTest {
         var one = new RowTotals(1, 0, 0, 0, 0);
         recount.onRowChanged(key("a"), one);
         recount.onRowChanged(key("m"), one);
-        assertEquals(one, recount.totals());
+        assertEquals(one, recount.totals);
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.ClusterUpdate;
-import io.quorate.core.dynamo.api.Quota;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMessage;
@@ -176,8 +175,7 @@ class AlterationTest extends RingFixture {
     @Test
     void aKeyspaceAtItsLimitTakesNoMoreKeysButChangesAndDeletes() {
         for (RingNode node : cluster.nodes)
-            node.post(
-                    new ReplicaInput.RingUpdate(new ClusterUpdate.QuotaChanged(new Quota(1, 12))));
+            node.post(new ReplicaInput.RingUpdate(new ClusterUpdate.Quota(1, 12)));
         Bytes context = put(a, 3, "milk");
         assertRefused(
                 RingReply.Reason.KEYSPACE_FULL, call(b, write(2, Bytes.utf8("k"), "", BLIND)));

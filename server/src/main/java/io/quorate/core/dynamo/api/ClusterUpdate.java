@@ -11,7 +11,17 @@ public sealed interface ClusterUpdate {
     /** The replica set that the keyspace directory now lists. Ignored if a newer one is known. */
     record RingChanged(Ring ring) implements ClusterUpdate {}
 
-    record QuotaChanged(Quota quota) implements ClusterUpdate {}
+    /** The most keys and bytes of the keyspace; 0 for no limit. */
+    record Quota(long keysMax, long bytesMax) implements ClusterUpdate {
+
+        public static final Quota NONE = new Quota(0, 0);
+
+        /** Whether a change grows a keyspace beyond this quota. Shrinking is always allowed. */
+        public boolean isExceeded(RowTotals before, RowTotals after) {
+            return (keysMax > 0 && after.keys() > Math.max(keysMax, before.keys()))
+                    || (bytesMax > 0 && after.bytes() > Math.max(bytesMax, before.bytes()));
+        }
+    }
 
     /** The cluster's voters. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}

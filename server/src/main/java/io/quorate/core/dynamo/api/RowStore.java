@@ -61,9 +61,7 @@ public interface RowStore {
     long bytesRead();
 
     /** Whether the disk, even if too full for other writes, has reserve space for deletes. */
-    default boolean hasSpaceForDeletes() {
-        return true;
-    }
+    boolean hasSpaceForDeletes();
 
     Optional<Hint> hint(Hint.Id id);
 
