@@ -5,7 +5,6 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountRefusal;
-import io.quorate.core.command.Rejection;
 
 /**
  * Translates authentication and authorization failures to gRPC statuses. No status reveals whether
@@ -66,17 +65,6 @@ public final class AccessErrors {
     public static StatusRuntimeException usersRequired() {
         return ApiError.USERS_OFF.notDone(
                 "this member has --require-users, and users are off: run 'kvctl auth enable'");
-    }
-
-    static StatusRuntimeException of(Rejection.OfUsers rejection) {
-        return switch (rejection) {
-            case Rejection.Forbidden(Access why) -> of(why);
-            case Rejection.AccountsUnchanged(AccountRefusal why) -> of(why);
-            case Rejection.ResponseWithheld() ->
-                    ApiError.ANSWER_NOT_KEPT.exception(
-                            "the write was done before, and the user"
-                                    + " has since lost a right that it needs");
-        };
     }
 
     public static StatusRuntimeException of(AccountRefusal refusal) {

@@ -86,8 +86,8 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
                             "no majority"
                                     + ofGroup()
                                     + " confirmed in time that the answer would be current");
-            case Failure.FutureRevision future ->
-                    futureRevision(future.revision(), future.newest());
+            case Failure.FutureRevision(long revision, long newest) ->
+                    futureRevision(revision, newest);
             case Failure.Compacted(long revision, long compacted) ->
                     compacted("revision " + revision + " was compacted away", compacted);
             case Failure.Behind behind -> behind(behind);
@@ -182,7 +182,7 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
     public StatusRuntimeException of(WatchEnd end) {
         return switch (end) {
             case WatchEnd.Compacted(long from, long compacted) ->
-                    compacted("revision " + from + " was compacted away", compacted);
+                    of(new Failure.Compacted(from, compacted));
             case WatchEnd.KeyspaceDeleted() -> KeyspaceErrors.deleted();
             case WatchEnd.Forbidden(Access why) -> AccessErrors.of(why);
             case WatchEnd.NoLeader() -> of(new Failure.NotLeader(Optional.empty()));
@@ -218,13 +218,6 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
 
     public static StatusRuntimeException unsupported(String what) {
         return ApiError.UNSUPPORTED.exception(what);
-    }
-
-    static StatusRuntimeException foreignToken(long itsCluster, long thisCluster) {
-        return ApiError.FOREIGN_TOKEN.exception(
-                String.format(
-                        "the session's token belongs to cluster %016x, and this is cluster %016x",
-                        itsCluster, thisCluster));
     }
 
     static StatusRuntimeException otherEpoch(long ofToken, long here) {

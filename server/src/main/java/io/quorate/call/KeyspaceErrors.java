@@ -1,8 +1,6 @@
 package io.quorate.call;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.core.command.KeyspaceLimits;
-import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.KeyspaceRoute;
@@ -11,45 +9,6 @@ import io.quorate.wire.GroupHeader;
 public final class KeyspaceErrors {
 
     private KeyspaceErrors() {}
-
-    static StatusRuntimeException of(Rejection.OfKeyspace objection) {
-        return switch (objection) {
-            case Rejection.UnknownKeyspace unknown ->
-                    ApiError.KEYSPACE_NOT_FOUND.notDone(
-                            "the keyspace was deleted (its number was " + unknown.keyspace() + ")");
-            case Rejection.KeyspaceExists exists ->
-                    ApiError.KEYSPACE_EXISTS.notDone(
-                            "keyspace '" + exists.name() + "' already exists");
-            case Rejection.TooManyKeyspaces keyspaces ->
-                    ApiError.KEYSPACE_FULL.notDone(
-                            "the cluster already has "
-                                    + keyspaces.max()
-                                    + " keyspaces, as many as it may");
-            case Rejection.TooManyGroups groups ->
-                    ApiError.KEYSPACE_FULL.notDone(
-                            "the cluster already has "
-                                    + groups.max()
-                                    + " keyspaces outside group 1, as many as it may");
-            case Rejection.KeyspaceFull(String name, KeyspaceLimits limits) ->
-                    ApiError.KEYSPACE_FULL.notDone(
-                            "keyspace '" + name + "' is full: it " + describeLimits(limits));
-            case Rejection.ValueTooLarge value ->
-                    ApiError.INVALID.notDone(
-                            "the keyspace takes values of at most " + counted(value.max(), "byte"));
-        };
-    }
-
-    private static String describeLimits(KeyspaceLimits limits) {
-        String keys = counted(limits.keysMax(), "key");
-        String bytes = counted(limits.bytesMax(), "byte");
-        if (limits.bytesMax() == 0) return "takes no more than " + keys;
-        if (limits.keysMax() == 0) return "takes no more than " + bytes;
-        return "takes no more than " + keys + " and " + bytes;
-    }
-
-    private static String counted(long number, String noun) {
-        return number == 1 ? "1 " + noun : number + " " + noun + "s";
-    }
 
     /** The error that redirects a request from the metadata group to its keyspace's own group. */
     public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
@@ -84,11 +43,8 @@ public final class KeyspaceErrors {
     }
 
     private static String sendGroup(GroupId group) {
-        return "send the metadata '"
-                + GroupHeader.KEY.name()
-                + ": "
-                + group.value()
-                + "'; not done";
+        String header = GroupHeader.KEY.name() + ": " + group.value();
+        return "send the metadata '" + header + "'; not done";
     }
 
     /** The error for a write whose fencing token belongs to a lock in another group. */

@@ -1,6 +1,9 @@
 package io.quorate.call;
 
 import io.grpc.StatusRuntimeException;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.AccountRefusal;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.OperationOutcome;
@@ -24,8 +27,27 @@ public final class RejectionErrors {
                             floor);
             case Rejection.FutureRevision(long revision, long newest) ->
                     GrpcErrors.futureRevision(revision, newest);
-            case Rejection.OfKeyspace ofKeyspace -> KeyspaceErrors.of(ofKeyspace);
-            case Rejection.OfUsers ofUsers -> AccessErrors.of(ofUsers);
+            case Rejection.UnknownKeyspace unknown ->
+                    ApiError.KEYSPACE_NOT_FOUND.notDone(
+                            "the keyspace was deleted (its number was " + unknown.keyspace() + ")");
+            case Rejection.KeyspaceExists(String name) ->
+                    ApiError.KEYSPACE_EXISTS.notDone("keyspace '" + name + "' already exists");
+            case Rejection.TooManyKeyspaces(int max) ->
+                    ApiError.KEYSPACE_FULL.notDone(clusterIsFull(max, "keyspaces"));
+            case Rejection.TooManyGroups(int max) ->
+                    ApiError.KEYSPACE_FULL.notDone(clusterIsFull(max, "keyspaces outside group 1"));
+            case Rejection.KeyspaceFull(String name, KeyspaceLimits limits) ->
+                    ApiError.KEYSPACE_FULL.notDone(
+                            "keyspace '" + name + "' is full: it " + describeLimits(limits));
+            case Rejection.ValueTooLarge value ->
+                    ApiError.INVALID.notDone(
+                            "the keyspace takes values of at most " + counted(value.max(), "byte"));
+            case Rejection.Forbidden(Access why) -> AccessErrors.of(why);
+            case Rejection.AccountsUnchanged(AccountRefusal why) -> AccessErrors.of(why);
+            case Rejection.ResponseWithheld() ->
+                    ApiError.ANSWER_NOT_KEPT.exception(
+                            "the write was done before, and the user"
+                                    + " has since lost a right that it needs");
             case Rejection.UnknownLease lease ->
                     ApiError.LEASE_NOT_FOUND.notDone(
                             "lease " + lease.lease() + " does not exist, or has ended");
@@ -39,11 +61,8 @@ public final class RejectionErrors {
                                     + " or its keys stayed locked");
             case Rejection.LeaseExists lease ->
                     ApiError.LEASE_EXISTS.notDone("lease " + lease.lease() + " already exists");
-            case Rejection.TooManyLeases leases ->
-                    ApiError.OVERLOADED.notDone(
-                            "the cluster already has "
-                                    + leases.max()
-                                    + " leases, as many as it may");
+            case Rejection.TooManyLeases(int max) ->
+                    ApiError.OVERLOADED.notDone(clusterIsFull(max, "leases"));
             case Rejection.UnknownClient client ->
                     ApiError.CLIENT_UNKNOWN.notDone(
                             "client " + client.client() + " is not registered, or not any more");
@@ -53,16 +72,11 @@ public final class RejectionErrors {
             case Rejection.SequenceReused other ->
                     ApiError.INVALID.notDone(
                             "another write of this client had sequence " + other.sequence());
-            case Rejection.TooManyUnacknowledged unanswered ->
+            case Rejection.TooManyUnacknowledged(int max) ->
                     ApiError.OVERLOADED.notDone(
-                            "the client has "
-                                    + unanswered.max()
-                                    + " unanswered writes, as many as it may");
-            case Rejection.TooManyClients clients ->
-                    ApiError.OVERLOADED.notDone(
-                            "the cluster already has "
-                                    + clients.max()
-                                    + " registered clients, as many as it may");
+                            "the client has " + max + " unanswered writes, as many as it may");
+            case Rejection.TooManyClients(int max) ->
+                    ApiError.OVERLOADED.notDone(clusterIsFull(max, "registered clients"));
             case Rejection.AlreadyAcknowledged answered ->
                     ApiError.ANSWER_NOT_KEPT.exception(
                             "the client has confirmed the answer to this write, so the cluster has"
@@ -73,6 +87,22 @@ public final class RejectionErrors {
                     ApiError.ANSWER_NOT_KEPT.exception(
                             "the write was done before, and its answer was too large to keep");
         };
+    }
+
+    private static String describeLimits(KeyspaceLimits limits) {
+        String keys = counted(limits.keysMax(), "key");
+        String bytes = counted(limits.bytesMax(), "byte");
+        if (limits.bytesMax() == 0) return "takes no more than " + keys;
+        if (limits.keysMax() == 0) return "takes no more than " + bytes;
+        return "takes no more than " + keys + " and " + bytes;
+    }
+
+    private static String counted(long number, String noun) {
+        return number == 1 ? "1 " + noun : number + " " + noun + "s";
+    }
+
+    private static String clusterIsFull(int max, String what) {
+        return "the cluster already has " + max + " " + what + ", as many as it may";
     }
 
     private static StatusRuntimeException tooLarge(String why) {

@@ -94,7 +94,9 @@ public final class SessionTokenState {
         }
         SessionFloors floors = floors(bytes);
         if (floors.getClusterId() != clusterId) {
-            throw GrpcErrors.foreignToken(floors.getClusterId(), clusterId);
+            throw ApiError.FOREIGN_TOKEN.exception(
+                    "the session's token belongs to cluster %016x, and this is cluster %016x"
+                            .formatted(floors.getClusterId(), clusterId));
         }
         return new SessionTokenState(floors, groupId);
     }

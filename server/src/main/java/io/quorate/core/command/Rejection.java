@@ -19,24 +19,22 @@ public sealed interface Rejection {
     /** The revision does not exist yet: it is above the newest one. */
     record FutureRevision(long revision, long newest) implements Rejection {}
 
-    sealed interface OfKeyspace extends Rejection {}
-
     /** There is no such keyspace: it was never created, or is deleted. */
-    record UnknownKeyspace(int keyspace) implements OfKeyspace {}
+    record UnknownKeyspace(int keyspace) implements Rejection {}
 
-    record KeyspaceExists(String name) implements OfKeyspace {}
+    record KeyspaceExists(String name) implements Rejection {}
 
     /** There are {@code max} keyspaces, counting deleted ones that still have keys to remove. */
-    record TooManyKeyspaces(int max) implements OfKeyspace {}
+    record TooManyKeyspaces(int max) implements Rejection {}
 
     /** There are already {@code max} keyspaces with a consensus group or ring of their own. */
-    record TooManyGroups(int max) implements OfKeyspace {}
+    record TooManyGroups(int max) implements Rejection {}
 
     /** The command would make a keyspace hold more keys or bytes than its limits allow. */
-    record KeyspaceFull(String name, KeyspaceLimits limits) implements OfKeyspace {}
+    record KeyspaceFull(String name, KeyspaceLimits limits) implements Rejection {}
 
     /** A value is larger than the {@code max} bytes that its keyspace allows. */
-    record ValueTooLarge(long max) implements OfKeyspace {}
+    record ValueTooLarge(long max) implements Rejection {}
 
     /** There is no such lease: it was never granted, or has ended. */
     record UnknownLease(long lease) implements Rejection {}
