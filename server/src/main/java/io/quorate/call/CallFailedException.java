@@ -10,30 +10,27 @@ public final class CallFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The failures that the console tells apart. */
-    public enum Kind {
-        UNAUTHENTICATED,
-        DENIED,
-        OVERLOADED,
-        OTHER
-    }
-
     public CallFailedException(Throwable cause) {
         super(describe(Status.fromThrowable(cause)), cause);
     }
 
-    public Kind kind() {
-        return switch (Status.fromThrowable(getCause()).getCode()) {
-            case UNAUTHENTICATED -> Kind.UNAUTHENTICATED;
-            case PERMISSION_DENIED -> Kind.DENIED;
-            case RESOURCE_EXHAUSTED -> Kind.OVERLOADED;
-            default -> Kind.OTHER;
+    /** The HTTP status with which the console reports this failure. */
+    public int httpStatus() {
+        return switch (code()) {
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case RESOURCE_EXHAUSTED -> 429;
+            default -> 503;
         };
     }
 
     /** Whether the call failed authentication or authorization. Such a call has had no effect. */
     public boolean isOfAccess() {
-        return kind() == Kind.UNAUTHENTICATED || kind() == Kind.DENIED;
+        return code() == Status.Code.UNAUTHENTICATED || code() == Status.Code.PERMISSION_DENIED;
+    }
+
+    private Status.Code code() {
+        return Status.fromThrowable(getCause()).getCode();
     }
 
     private static String describe(Status status) {

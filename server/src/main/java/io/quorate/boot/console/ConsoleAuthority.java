@@ -61,13 +61,7 @@ public record ConsoleAuthority(
     }
 
     private static AccessRefusal refusal(CallFailedException failed) {
-        HttpResponseStatus status =
-                switch (failed.kind()) {
-                    case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
-                    case DENIED -> HttpResponseStatus.FORBIDDEN;
-                    case OVERLOADED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-                    case OTHER -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-                };
+        var status = HttpResponseStatus.valueOf(failed.httpStatus());
         return new AccessRefusal(status, failed.getMessage());
     }
 }
