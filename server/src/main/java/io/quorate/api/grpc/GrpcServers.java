@@ -226,7 +226,7 @@ public final class GrpcServers {
                         .build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);
-        readAheadLimiter = new InboundBufferLimiter(ports, streams, memory.responses(), loop);
+        readAheadLimiter = new InboundBufferLimiter(streams, memory.responses(), loop);
         scheduleEvery(SlowClientEvictor.CHECK_MILLIS, readAheadLimiter::check);
         for (ConnectionTracker connections : ports) {
             var slowClients = new SlowClientEvictor(connections, memory.responses());

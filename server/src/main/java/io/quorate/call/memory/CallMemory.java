@@ -73,17 +73,16 @@ public record CallMemory(
         return new Stats(calls.get(), requestBytes, responses.held(), reads.views().get());
     }
 
-    boolean hasTooManyCalls() {
-        return calls.get() > callsMax;
+    /** Whether a new call exceeds the limit on all calls, or that on unauthenticated ones. */
+    boolean hasTooManyCalls(CallMeter call) {
+        return calls.get() > callsMax
+                || (call.isUnauthenticated()
+                        && unauthenticatedCalls.get() > callsMax / UNAUTHENTICATED_CALLS_DIVISOR);
     }
 
     /** Hands the buffer pool to the next node in this process. This node must no longer use it. */
     public void recycleBuffers() {
         if (buffers instanceof BufferAllocator own) own.recycle();
-    }
-
-    boolean hasTooManyUnauthenticated() {
-        return unauthenticatedCalls.get() > callsMax / UNAUTHENTICATED_CALLS_DIVISOR;
     }
 
     /** Computes the limits from the memory of a node, in the heap and outside it. */

@@ -3,7 +3,6 @@ package io.quorate.call.memory;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.quorate.transport.ConnectionTracker;
 
 import java.util.Comparator;
 import java.util.List;
@@ -27,18 +26,13 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
     /** While all streams together buffer at most this many unread bytes, none is aborted. */
     private static final long HARMLESS_BYTES = 16 << 20;
 
-    private final List<ConnectionTracker> ports;
     private final RequestStreams streams;
     private final ResponseBudget budget;
     private final Executor loop;
     private long checkedNanos = System.nanoTime();
 
-    public InboundBufferLimiter(
-            List<ConnectionTracker> ports,
-            RequestStreams streams,
-            ResponseBudget budget,
-            Executor loop) {
-        this.ports = List.copyOf(ports);
+    public InboundBufferLimiter(RequestStreams streams, ResponseBudget budget, Executor loop) {
+
         this.streams = streams;
         this.loop = loop;
         this.budget = budget;
@@ -60,11 +54,7 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
      */
     public void check() {
         if (!budget.isUnderPressure()) return;
-        List<OpenStream> ahead =
-                ports.stream()
-                        .flatMap(port -> OpenStream.allOf(port).stream())
-                        .filter(this::hasSentAhead)
-                        .toList();
+        List<OpenStream> ahead = streams.all().filter(this::hasSentAhead).toList();
         if (unrequestedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
         // Check the buffers again after two event loop tasks. In the first task, the services

@@ -41,10 +41,8 @@ public record MemoryLimiter(
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         CallMeter meter = CallMeter.ofCall();
-        if (memory.hasTooManyCalls()
-                || (meter.isUnauthenticated() && memory.hasTooManyUnauthenticated())) {
+        if (memory.hasTooManyCalls(meter))
             return Responses.refuse(call, failures.of(TOO_MANY_CALLS));
-        }
         var limited = new LimitedCall<>(call, meter);
         ServerCall.Listener<Q> listener = next.startCall(limited, headers);
         return call.getMethodDescriptor().getType().clientSendsOneMessage()
@@ -146,7 +144,7 @@ public record MemoryLimiter(
                 end(
                         isReadOnly.test(getMethodDescriptor())
                                 ? failures.of(TOO_MANY_RESPONSES)
-                                : responseDropped(receipt(message)));
+                                : responseDropped(message));
             } else {
                 unaryResponse = Optional.of(response);
             }
@@ -171,16 +169,16 @@ public record MemoryLimiter(
         }
     }
 
-    /** A response's {@code ResponseHeader}; an empty one if the response has none. */
-    private static ResponseHeader receipt(Message response) {
+    /**
+     * The error that replaces a write's response, and keeps its header as a receipt. Unlike in the
+     * table of errors, the code is that of a lack of memory.
+     */
+    private static StatusRuntimeException responseDropped(Message response) {
         var field = response.getDescriptorForType().findFieldByName("header");
-        return field != null && response.getField(field) instanceof ResponseHeader header
-                ? header
-                : ResponseHeader.getDefaultInstance();
-    }
-
-    /** Unlike in the table of errors, the code is that of a lack of memory. */
-    private static StatusRuntimeException responseDropped(ResponseHeader receipt) {
+        ResponseHeader receipt =
+                field != null && response.getField(field) instanceof ResponseHeader header
+                        ? header
+                        : ResponseHeader.getDefaultInstance();
         return GrpcErrors.status(
                 Code.RESOURCE_EXHAUSTED,
                 "the write is done; there is no memory for its answer",

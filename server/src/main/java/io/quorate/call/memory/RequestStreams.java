@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tracks open client streams, so that their buffered requests can be dropped. gRPC buffers each
@@ -44,6 +45,11 @@ public final class RequestStreams implements ServerInterceptor {
         var requests = new StreamListener<>(next.startCall(call, headers), call, stream);
         open.put(stream, requests);
         return requests;
+    }
+
+    /** The HTTP/2 streams of all calls at all ports, including calls with a single request. */
+    Stream<OpenStream> all() {
+        return ports.stream().flatMap(port -> OpenStream.allOf(port).stream());
     }
 
     /**

@@ -46,8 +46,7 @@ final class InboundBufferLimiterTest {
     private final GrpcErrors failures = new GrpcErrors(TestPeers.directory());
     private final RequestStreams streams = new RequestStreams(List.of(connections));
     private final ResponseBudget full = new ResponseBudget(0, () -> 1, System::nanoTime);
-    private final InboundBufferLimiter early =
-            new InboundBufferLimiter(List.of(connections), streams, full, loop.loop);
+    private final InboundBufferLimiter early = new InboundBufferLimiter(streams, full, loop.loop);
     private final List<Runnable> endings = new ArrayList<>();
     private final BlockingQueue<Object> atServices = new LinkedBlockingQueue<>();
     private final BlockingQueue<Object> atClients = new LinkedBlockingQueue<>();
