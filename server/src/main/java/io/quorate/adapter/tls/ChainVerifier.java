@@ -13,13 +13,11 @@ import javax.net.ssl.X509TrustManager;
 record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustManager {
 
     void verify(List<X509Certificate> chain, TrustedCas.Usage usage) throws CertificateException {
-        (CertificateNames.isOfNode(chain.getFirst()) ? nodes : users).verify(chain, usage);
-        if (CertificateNames.isOfNode(chain.getFirst())
-                && chain.stream().anyMatch(this::signsOnlyUsers)) {
-            throw new CertificateException(
-                    "a node's certificate comes from a CA in "
-                            + users.file()
-                            + ", which signs only users");
+        boolean isOfNode = CertificateNames.isOfNode(chain.getFirst());
+        (isOfNode ? nodes : users).verify(chain, usage);
+        if (isOfNode && chain.stream().anyMatch(this::signsOnlyUsers)) {
+            String ca = "a CA in " + users.file() + ", which signs only users";
+            throw new CertificateException("a node's certificate comes from " + ca);
         }
     }
 

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.FutureListener;
 import io.netty.util.concurrent.Promise;
 
 import java.security.cert.CertificateException;
@@ -59,28 +60,20 @@ final class Handshaker implements AutoCloseable {
                             if (result.isDone() && !engine.getUseClientMode()) close(connection);
                             else execute(connection, task);
                         });
-        tls.handshakeFuture()
-                .addListener(
-                        done -> {
-                            if (done.isSuccess()) identify(connection, engine, context, result);
-                            else result.setFailure(done.cause());
-                        });
+        FutureListener<Channel> identify =
+                done -> {
+                    try {
+                        if (!done.isSuccess()) result.setFailure(done.cause());
+                        else result.setSuccess(verified.add(connection, engine, context));
+                    } catch (CertificateException expired) {
+                        result.setFailure(new SSLHandshakeException(expired.getMessage()));
+                        close(connection);
+                    }
+                };
+        tls.handshakeFuture().addListener(identify);
         after.pipeline().addAfter(after.name(), null, tls);
         after.pipeline().addAfter(after.name(), null, new UnreadRecordLimit());
         return result;
-    }
-
-    private void identify(
-            Channel connection,
-            SSLEngine engine,
-            TlsContext context,
-            Promise<Optional<Identity>> result) {
-        try {
-            result.setSuccess(verified.add(connection, engine, context));
-        } catch (CertificateException expired) {
-            result.setFailure(new SSLHandshakeException(expired.getMessage()));
-            close(connection);
-        }
     }
 
     /**

@@ -5,7 +5,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.quorate.core.NodeId;
 import io.quorate.wire.CertificateFileException;
-import io.quorate.wire.PemFile;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * The TLS setup of one node: its certificates, its three ports, and its outgoing connections.
@@ -122,19 +120,16 @@ public final class NodeTls implements AutoCloseable {
 
     /** The earliest expiry among a file's certificates; empty if this node has no such file. */
     public Optional<Instant> expiry(FileKind kind) {
+        Optional<TlsContext> now =
+                (kind == FileKind.HTTP_CERTIFICATE ? ofHttp : own).map(CertificateStore::current);
         return switch (kind) {
-            case CERTIFICATE -> expiry(own, files -> Optional.of(files.certificate()));
-            case CA -> expiry(own, CertificateFiles::ca);
-            case CLIENT_CA -> expiry(own, CertificateFiles::clientCa);
-            case HTTP_CERTIFICATE -> expiry(ofHttp, files -> Optional.of(files.certificate()));
+            case CERTIFICATE, HTTP_CERTIFICATE -> now.map(TlsContext::expiry);
+            case CA -> now.flatMap(TlsContext::verifier).map(its -> its.nodes().firstExpiry());
+            case CLIENT_CA ->
+                    now.filter(its -> its.files().clientCa().isPresent())
+                            .flatMap(TlsContext::verifier)
+                            .map(its -> its.users().firstExpiry());
         };
-    }
-
-    private static Optional<Instant> expiry(
-            Optional<CertificateStore> store, Function<CertificateFiles, Optional<PemFile>> which) {
-        if (store.isEmpty()) return Optional.empty();
-        TlsContext now = store.get().current();
-        return which.apply(now.files()).map(file -> now.expiries().get(file.path()));
     }
 
     /** How often a reload has rejected new certificate files. */

@@ -5,20 +5,17 @@ import java.util.Locale;
 
 public enum Port {
     /** The client port. It speaks HTTP/2 if the client offers that by ALPN, and else HTTP/1.1. */
-    CLIENT(Protocol.HTTP_1, Protocol.HTTP_2),
-    PEER(Protocol.HTTP_2),
-    HTTP(Protocol.HTTP_1);
-
-    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
-    private final List<Protocol> protocols;
-
-    Port(Protocol... protocols) {
-        this.protocols = List.of(protocols);
-    }
+    CLIENT,
+    PEER,
+    HTTP;
 
     /** The port's ALPN protocols, in order of preference. The first is also the default. */
     List<Protocol> protocols() {
-        return protocols;
+        return switch (this) {
+            case CLIENT -> List.of(Protocol.HTTP_1, Protocol.HTTP_2);
+            case PEER -> List.of(Protocol.HTTP_2);
+            case HTTP -> List.of(Protocol.HTTP_1);
+        };
     }
 
     /** The port's name in flags, metrics and messages. */

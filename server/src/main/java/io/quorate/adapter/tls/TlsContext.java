@@ -4,7 +4,6 @@ import io.quorate.wire.CertificateFileException;
 import io.quorate.wire.PemFile;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -12,10 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -28,13 +24,13 @@ import javax.net.ssl.TrustManager;
  * sessions, so no session outlives the CAs that verified it. Safe to share between threads.
  *
  * @param verifier empty for a port that verifies nobody
- * @param expiries when the first certificate of each file expires
+ * @param expiry the earliest expiry in the chain of {@code certificate}
  */
 record TlsContext(
         CertificateFiles files,
         X509Certificate certificate,
         Optional<ChainVerifier> verifier,
-        Map<Path, Instant> expiries,
+        Instant expiry,
         SSLContext jdk) {
 
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
@@ -63,18 +59,15 @@ record TlsContext(
         List<X509Certificate> chain = file.certificates();
         PrivateKey key = files.key().privateKey(file);
         Optional<ChainVerifier> verifier = verifier(files);
-        Map<Path, Instant> expiries = new TreeMap<>(Map.of(file.path(), TrustedCas.expiry(chain)));
-        for (PemFile cas : Stream.concat(files.ca().stream(), files.clientCa().stream()).toList()) {
-            expiries.put(cas.path(), TrustedCas.expiry(cas.certificates()));
-        }
+
         try {
             TrustedCas.requireCurrent(chain.getFirst());
             if (verifier.isPresent()) {
                 verifier.get().nodes().verify(chain, TrustedCas.Usage.SERVER);
                 verifier.get().nodes().verify(chain, TrustedCas.Usage.CLIENT);
             }
-            return new TlsContext(
-                    files, chain.getFirst(), verifier, expiries, jdk(chain, key, verifier));
+            SSLContext jdk = jdk(chain, key, verifier);
+            return new TlsContext(files, chain.getFirst(), verifier, TrustedCas.expiry(chain), jdk);
         } catch (CertificateException refused) {
             throw file.problem(refused.getMessage());
         } catch (GeneralSecurityException | IOException refused) {

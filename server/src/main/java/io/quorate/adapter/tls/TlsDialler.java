@@ -48,18 +48,16 @@ public final class TlsDialler {
                 if (handshaker.isEmpty() || plain.join(context.channel())) {
                     context.fireUserEventTriggered(Negotiated.plain(Protocol.HTTP_2));
                 } else {
-                    begin(context, node);
+                    begin(context, handshaker.get(), node);
                 }
             }
         };
     }
 
-    private void begin(ChannelHandlerContext context, Optional<NodeId> node) {
+    private void begin(ChannelHandlerContext context, Handshaker tls, Optional<NodeId> node) {
         Channel connection = context.channel();
         Future<Optional<Identity>> result =
-                handshaker
-                        .orElseThrow()
-                        .begin(context, TrustedCas.Usage.CLIENT, List.of(Protocol.HTTP_2), _ -> {});
+                tls.begin(context, TrustedCas.Usage.CLIENT, List.of(Protocol.HTTP_2), _ -> {});
         result.addListener(
                 done -> {
                     if (done.isSuccess()) requireNode(connection, result.getNow(), node);

@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 import javax.net.ssl.SSLException;
 
@@ -25,21 +25,19 @@ public final class TlsFailures {
     private static final int CHARACTERS_MAX = 300;
 
     private final Port port;
-    private final AtomicLongArray counts = new AtomicLongArray(HandshakeFailure.values().length);
+    private final Map<HandshakeFailure, Long> counts = new ConcurrentHashMap<>();
     private final Map<HandshakeFailure, Long> loggedNanos = new EnumMap<>(HandshakeFailure.class);
 
     TlsFailures(Port port) {
         this.port = port;
     }
 
-    @SuppressWarnings("EnumOrdinal") // The array is private, and has a place for each constant.
     public long count(HandshakeFailure reason) {
-        return counts.get(reason.ordinal());
+        return counts.getOrDefault(reason, 0L);
     }
 
-    @SuppressWarnings("EnumOrdinal")
     void add(HandshakeFailure reason, Channel connection, String why) {
-        counts.incrementAndGet(reason.ordinal());
+        counts.merge(reason, 1L, Long::sum);
         long now = System.nanoTime();
         if (now - loggedNanos.getOrDefault(reason, now - LINE_NANOS) < LINE_NANOS) return;
         loggedNanos.put(reason, now);

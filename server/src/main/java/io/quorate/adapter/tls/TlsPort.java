@@ -74,11 +74,10 @@ public final class TlsPort {
 
     /** The first handlers of a new connection. Add them before any that read or write data. */
     public ChannelHandler[] newHandlers() {
-        PendingHandshakes.Entry entry = pending.new Entry();
-        var detector = new Admission(entry);
+        var admission = new Admission();
         return mode == TlsMode.OFF
-                ? new ChannelHandler[] {detector}
-                : new ChannelHandler[] {entry, detector};
+                ? new ChannelHandler[] {admission}
+                : new ChannelHandler[] {admission.entry, admission};
     }
 
     /** Makes room at a full port: closes the oldest connection still in its handshake, if any. */
@@ -92,15 +91,11 @@ public final class TlsPort {
      */
     private final class Admission extends ByteToMessageDecoder {
 
-        private final PendingHandshakes.Entry entry;
+        private final PendingHandshakes.Entry entry = pending.new Entry();
         private boolean isRefused;
 
         /** Whether the client offered both HTTP/1.1 and HTTP/2. Set by the handshake thread. */
         private volatile boolean offersBoth;
-
-        Admission(PendingHandshakes.Entry entry) {
-            this.entry = entry;
-        }
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
@@ -149,10 +144,9 @@ public final class TlsPort {
                 return false;
             }
 
+            Handshaker tls = handshaker.get();
             Future<Optional<Identity>> result =
-                    handshaker
-                            .get()
-                            .begin(context, Usage.SERVER, port.protocols(), this::configure);
+                    tls.begin(context, Usage.SERVER, port.protocols(), this::configure);
             result.addListener(
                     done -> {
                         if (done.isSuccess()) admit(context, result.getNow());

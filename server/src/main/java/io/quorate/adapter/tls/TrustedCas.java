@@ -19,7 +19,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /** The CAs of one file. The JDK verifies chains; this class says in plain words why one fails. */
-record TrustedCas(Path file, X509TrustManager verifier) {
+record TrustedCas(Path file, Instant firstExpiry, X509TrustManager verifier) {
 
     /** The side of a connection that presents a certificate. */
     enum Usage {
@@ -38,7 +38,8 @@ record TrustedCas(Path file, X509TrustManager verifier) {
             for (X509Certificate ca : cas) store.setCertificateEntry("ca" + store.size(), ca);
             var factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);
-            return new TrustedCas(file.path(), (X509TrustManager) factory.getTrustManagers()[0]);
+            var verifier = (X509TrustManager) factory.getTrustManagers()[0];
+            return new TrustedCas(file.path(), expiry(cas), verifier);
         } catch (GeneralSecurityException | IOException refused) {
             throw file.problem("cannot be used: " + refused.getMessage());
         }

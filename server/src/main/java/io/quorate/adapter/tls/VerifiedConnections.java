@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -44,15 +45,13 @@ final class VerifiedConnections {
      */
     Optional<Identity> add(Channel connection, SSLEngine engine, TlsContext by)
             throws CertificateException {
-        List<X509Certificate> chain;
+        Certificate[] shown;
         try {
-            chain =
-                    Stream.of(engine.getSession().getPeerCertificates())
-                            .map(X509Certificate.class::cast)
-                            .toList();
+            shown = engine.getSession().getPeerCertificates();
         } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
+        List<X509Certificate> chain = Stream.of(shown).map(X509Certificate.class::cast).toList();
         TrustedCas.requireCurrent(chain.getFirst());
         var usage = engine.getUseClientMode() ? TrustedCas.Usage.SERVER : TrustedCas.Usage.CLIENT;
         open.put(connection, new Proof(chain, usage, by));
