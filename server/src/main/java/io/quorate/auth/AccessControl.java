@@ -57,18 +57,18 @@ public final class AccessControl {
         void reauthorize();
     }
 
-    private final CallListener calls;
+    final CallListener calls;
     private final KnownRights rights;
     private final RightsSync sync;
     private final Tokens tokens;
     private final Passwords passwords;
-    private final Authenticator authenticator;
+    final Authenticator authenticator;
 
     /**
      * Rate-limits a user's sign-outs and password changes. These calls need no permission, yet each
      * costs a log entry in every group and a flush in group 1.
      */
-    private final Throttle ownChanges =
+    final Throttle ownChanges =
             new Throttle("sign-outs and new passwords of this user", System::nanoTime);
 
     private final Set<OpenStream> streams = new LinkedHashSet<>();
@@ -139,7 +139,8 @@ public final class AccessControl {
                 caller.map(CallerHeader::address)
                         .filter(its -> !its.isEmpty())
                         .orElseGet(remote::ipAddress);
-        var authorizer = new CallAuthorizer(this, port, policy, group, remote, address);
+        var permit = new Permit(rights, group, address);
+        var authorizer = new CallAuthorizer(this, port, policy, remote, permit);
         caller.ifPresent(its -> authorizer.setCredential(new Credential.Forwarded(its.caller())));
         return authorizer;
     }
@@ -288,18 +289,6 @@ public final class AccessControl {
 
     public Passwords passwords() {
         return passwords;
-    }
-
-    Throttle ownChanges() {
-        return ownChanges;
-    }
-
-    Authenticator authenticator() {
-        return authenticator;
-    }
-
-    CallListener calls() {
-        return calls;
     }
 
     /** Stops the threads that check tokens and passwords. Any thread may call this. */

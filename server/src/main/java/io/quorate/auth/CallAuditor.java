@@ -11,7 +11,6 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.core.access.User;
 import io.quorate.transport.Responses;
-import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.SignInRequest;
 
 import java.util.Optional;
@@ -30,23 +29,20 @@ final class CallAuditor implements AuditedCall.Origin {
 
     /** Starts the call, or refuses it if it must be audited and the audit log is not writable. */
     <Q, A> ServerCall.Listener<Q> start(
-            AccessPolicy policy,
-            ServerCall<Q, A> call,
-            Metadata headers,
-            ServerCallHandler<Q, A> next) {
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName()))
             return next.startCall(call, headers);
         AuditLog log = node.audit().orElseThrow();
         var audited = new AuditedCall<>(log, call, this);
-        if (!needsLine(policy) || log.file().isWritable())
+        if (!needsLine() || log.file().isWritable())
             return audited.listener(next.startCall(audited, headers));
-        node.calls().refused(CallListener.Refusal.AUDIT_FAILING);
+        node.calls.refused(CallListener.Refusal.AUDIT_FAILING);
         return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
     /** True for sign-in and admin calls, which are refused while the audit log is unwritable. */
-    private static boolean needsLine(AccessPolicy policy) {
-        return switch (policy) {
+    private boolean needsLine() {
+        return switch (authorizer.policy) {
             case ACCESS_OPEN,
                     ACCESS_FIRST_USER,
                     ACCESS_ROOT,

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.limit.CallUsage;
 import io.quorate.call.AccessErrors;
 import io.quorate.core.access.Access;
@@ -58,8 +59,8 @@ public final class CallAuthorizer {
     private static final Verdict ALLOWED = new Verdict.Allowed();
 
     private final AccessControl node;
-    private final AccessControl.Port port;
-    private final AccessPolicy policy;
+    private final Port port;
+    final AccessPolicy policy;
     private final RemoteEnd remote;
     private final Permit permit;
     private Credential credential = new Credential.None();
@@ -73,17 +74,12 @@ public final class CallAuthorizer {
     private boolean isIdentified;
 
     CallAuthorizer(
-            AccessControl node,
-            AccessControl.Port port,
-            AccessPolicy policy,
-            GroupId group,
-            RemoteEnd remote,
-            String address) {
+            AccessControl node, Port port, AccessPolicy policy, RemoteEnd remote, Permit permit) {
         this.node = node;
         this.port = port;
         this.policy = policy;
         this.remote = remote;
-        this.permit = new Permit(node.rights(), group, address);
+        this.permit = permit;
     }
 
     public Permit permit() {
@@ -104,12 +100,12 @@ public final class CallAuthorizer {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return node.audit().isEmpty()
                 ? next.startCall(call, headers)
-                : new CallAuditor(node, this).start(policy, call, headers, next);
+                : new CallAuditor(node, this).start(call, headers, next);
     }
 
     /** Reads the call's credential if that needs no waiting. If not, call {@link #authenticate}. */
     public boolean authenticateAtOnce(Metadata headers) {
-        if (port == AccessControl.Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) return true;
+        if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) return true;
         if (areUsersOn() || mayMissUsers(headers)) return false;
         credential = Authenticator.certificate(remote);
         return true;
@@ -131,20 +127,15 @@ public final class CallAuthorizer {
                     credential = shown;
                     then.run();
                 };
-        Authenticator authenticator = node.authenticator();
         Runnable read =
                 () -> {
+                    Optional<String> header =
+                            Optional.ofNullable(headers.get(AuthorizationHeader.KEY));
                     if (!areUsersOn()) accept.accept(Authenticator.certificate(remote));
-                    else
-                        authenticator.read(
-                                header(headers), remote, permit.address(), refused, accept);
+                    else node.authenticator.read(header, remote, permit.address(), refused, accept);
                 };
         if (areUsersOn()) read.run();
         else node.sync().catchUp(_ -> read.run());
-    }
-
-    private static Optional<String> header(Metadata headers) {
-        return Optional.ofNullable(headers.get(AuthorizationHeader.KEY));
     }
 
     /** Begins to count the call toward its user's limits; empty if no limits apply. */
@@ -185,7 +176,7 @@ public final class CallAuthorizer {
         if (areUsersOn()
                 && policy != AccessPolicy.ACCESS_OPEN
                 && permit.caller().filter(Caller::isAnonymous).isPresent())
-            node.calls().anonymousRequest();
+            node.calls.anonymousRequest();
     }
 
     /** The caller's user name, if known. A deleted user appears as its number. */
@@ -199,7 +190,7 @@ public final class CallAuthorizer {
 
     /** The node that has made or forwarded the call; empty if a client has called directly. */
     String viaNode() {
-        boolean isOfNode = port == AccessControl.Port.PEERS || permit.caller().isEmpty();
+        boolean isOfNode = port == Port.PEERS || permit.caller().isEmpty();
         return isOfNode ? remote.node().orElseGet(remote::ipAddress) : "";
     }
 
@@ -212,12 +203,12 @@ public final class CallAuthorizer {
     public Optional<StatusRuntimeException> chargeOwnChange() {
         if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
         return limitedCaller()
-                .flatMap(caller -> node.ownChanges().take(Long.toString(caller.user())));
+                .flatMap(caller -> node.ownChanges.take(Long.toString(caller.user())));
     }
 
     /** The caller, if per-user limits apply to it. Root and calls on the peer port are exempt. */
     private Optional<Caller> limitedCaller() {
-        if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
+        if (port != Port.CLIENTS || !isIdentified) return Optional.empty();
         Predicate<Privileges> isRoot = user -> user.has(Right.ROOT);
         return permit.caller().filter(its -> accounts().authorize(its, isRoot) != Access.ALLOWED);
     }
@@ -237,7 +228,7 @@ public final class CallAuthorizer {
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
         authorizedVersion = accounts().version();
-        boolean isOfPeer = port == AccessControl.Port.PEERS;
+        boolean isOfPeer = port == Port.PEERS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
@@ -368,7 +359,7 @@ public final class CallAuthorizer {
     private Optional<Verdict> identify() {
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
-        Optional<Caller> caller = node.authenticator().caller(credential);
+        Optional<Caller> caller = node.authenticator.caller(credential);
         if (node.requiresUsers()) caller = caller.filter(its -> !its.isAnonymous());
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));

@@ -2,6 +2,7 @@ package io.quorate.auth;
 
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.CallAuthorizer.Verdict;
 import io.quorate.auth.audit.AuditLine;
 import io.quorate.call.CallFailedException;
@@ -67,18 +68,13 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
             this.user = user;
             this.remote = RemoteEnd.plain(new InetSocketAddress(request.address(), 0));
             this.authorizer =
-                    node.authorizer(
-                            AccessControl.Port.CLIENTS,
-                            policy,
-                            GroupId.FIRST,
-                            remote,
-                            new Metadata());
+                    node.authorizer(Port.CLIENTS, policy, GroupId.FIRST, remote, new Metadata());
         }
 
         void begin() {
             Optional<String> header = request.secret().map(AuthorizationHeader::text);
             String address = remote.ipAddress();
-            node.authenticator().read(header, remote, address, this::refuse, this::authorize);
+            node.authenticator.read(header, remote, address, this::refuse, this::authorize);
         }
 
         /**
@@ -108,7 +104,7 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
         private void refuse(StatusRuntimeException why) {
             ErrorReason reason = GrpcErrors.detail(why).getReason();
             CallListener.Refusal.ofCode(why.getStatus().getCode().name())
-                    .ifPresent(node.calls()::refused);
+                    .ifPresent(node.calls::refused);
             var line =
                     new AuditLine()
                             .text("user", authorizer.userName().orElse(""))

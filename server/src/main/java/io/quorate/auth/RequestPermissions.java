@@ -15,7 +15,6 @@ import io.quorate.v1.Fence;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.LeaderRequest;
-import io.quorate.v1.MultiTxnPart;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
@@ -85,7 +84,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     public boolean mayRunMultiTxn(MultiTxnRequest txn) {
         return seesAll(txn)
                 && txn.getPartsList().stream()
-                        .allMatch(part -> mayRun(keyspace(part), part.getTxn()));
+                        .allMatch(part -> mayRun(keyspace(part.getKeyspace()), part.getTxn()));
     }
 
     public boolean mayRunBatch(PipelineRequest batch) {
@@ -119,7 +118,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     public boolean sees(String keyspace) {
-        return user.sees(known.keyspace(group, keyspace));
+        return user.sees(keyspace(keyspace));
     }
 
     public boolean isRootOr(String name) {
@@ -165,12 +164,12 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return write.getClientId() != 0
                 && known.hasLog(group)
                 && user.sees(keyspace(write))
-                && (!write.hasFence() || user.sees(keyspace(write.getFence())));
+                && (!write.hasFence() || sees(write.getFence().getKeyspace()));
     }
 
     private boolean seesAll(MultiTxnRequest txn) {
         return RequiredPermissions.isSignedIn(user)
-                && txn.getPartsList().stream().allMatch(part -> user.sees(keyspace(part)));
+                && txn.getPartsList().stream().allMatch(part -> sees(part.getKeyspace()));
     }
 
     private boolean mayRun(int keyspace, Txn txn) {
@@ -223,7 +222,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     private boolean coversLockOf(Fence fence) {
-        return user.coversLockOf(keyspace(fence), bytes(fence.getKey()));
+        return user.coversLockOf(keyspace(fence.getKeyspace()), bytes(fence.getKey()));
     }
 
     /** Tests the user's rights on a range or, if the request has no range, on a key. */
@@ -239,15 +238,11 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     private int keyspace(RequestContext context) {
-        return known.keyspace(group, context.getKeyspace());
+        return keyspace(context.getKeyspace());
     }
 
-    private int keyspace(MultiTxnPart part) {
-        return known.keyspace(group, part.getKeyspace());
-    }
-
-    private int keyspace(Fence fence) {
-        return known.keyspace(group, fence.getKeyspace());
+    private int keyspace(String name) {
+        return known.keyspace(group, name);
     }
 
     private static Bytes after(ByteString name, String suffix) {

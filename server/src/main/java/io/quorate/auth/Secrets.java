@@ -66,11 +66,8 @@ public final class Secrets {
 
     private static byte[] pbkdf2(String password, byte[] salt, int rounds) {
         var spec = new PBEKeySpec(password.toCharArray(), salt, rounds, KEY_BYTES * Byte.SIZE);
-        return jdk(
-                () ->
-                        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                                .generateSecret(spec)
-                                .getEncoded());
+        var algorithm = jdk(() -> SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256"));
+        return jdk(() -> algorithm.generateSecret(spec)).getEncoded();
     }
 
     public static String newApiKey() {
@@ -84,13 +81,12 @@ public final class Secrets {
     }
 
     static Bytes hmac(byte[] key, String text) {
-        return Bytes.wrap(
-                jdk(
-                        () -> {
-                            Mac mac = Mac.getInstance("HmacSHA256");
-                            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
-                            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-                        }));
+        return jdk(
+                () -> {
+                    Mac mac = Mac.getInstance("HmacSHA256");
+                    mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+                    return Bytes.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
+                });
     }
 
     static byte[] random(int bytes) {

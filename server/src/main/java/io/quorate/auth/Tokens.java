@@ -71,12 +71,7 @@ public final class Tokens {
     private static final int VERIFIED_MAX = 16_384;
 
     /** A token that is not verified yet. */
-    record Signed(
-            String text,
-            long clusterId,
-            Bytes publicKey,
-            Credential.Token claims,
-            Bytes signature) {}
+    record Signed(String text, Bytes publicKey, Credential.Token claims, Bytes signature) {}
 
     private record Waiter(Consumer<StatusRuntimeException> refused, Consumer<Credential> then) {}
 
@@ -124,7 +119,7 @@ public final class Tokens {
     private String sign(Credential.Token claims) throws GeneralSecurityException {
         if (key.isEmpty())
             key = Optional.of(KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair());
-        RowWriter token = content(clusterId, publicKey().orElseThrow(), claims);
+        RowWriter token = content(publicKey().orElseThrow(), claims);
         var signature = Signature.getInstance(ALGORITHM);
         signature.initSign(key.orElseThrow().getPrivate());
         signature.update(signed(token, claims));
@@ -141,7 +136,7 @@ public final class Tokens {
         return new RowWriter(160).text(claims.expiry().prefix).raw(content.done()).done().toArray();
     }
 
-    private static RowWriter content(long clusterId, Bytes publicKey, Credential.Token claims) {
+    private RowWriter content(Bytes publicKey, Credential.Token claims) {
         return new RowWriter(160)
                 .fixedLong(clusterId)
                 .sized(publicKey)
@@ -163,20 +158,19 @@ public final class Tokens {
             return Optional.empty();
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(text.substring(expiry.prefix.length()));
-            return RowReader.untrusted(Bytes.wrap(bytes), from -> read(text, expiry, from))
-                    .filter(token -> token.clusterId() == clusterId);
+            return RowReader.untrusted(Bytes.wrap(bytes), from -> read(text, expiry, from));
         } catch (IllegalArgumentException noBase64) {
             return Optional.empty();
         }
     }
 
-    private static Signed read(String text, Expiry expiry, RowReader from) {
-        long clusterId = from.fixedLong();
+    private Signed read(String text, Expiry expiry, RowReader from) {
+        if (from.fixedLong() != clusterId) throw new IllegalArgumentException("another cluster");
         Bytes publicKey = from.sized();
         long epoch = from.varint();
         var caller = new Caller(from.varint(), from.varint());
         var claims = Credential.Token.of(expiry, epoch, caller, from.varint());
-        return new Signed(text, clusterId, publicKey, claims, from.rest());
+        return new Signed(text, publicKey, claims, from.rest());
     }
 
     /** Whether the token's public key is the signing key of a member. */
@@ -210,14 +204,12 @@ public final class Tokens {
                 });
     }
 
-    private static boolean isGenuine(Signed token) throws GeneralSecurityException {
+    private boolean isGenuine(Signed token) throws GeneralSecurityException {
         var signature = Signature.getInstance(ALGORITHM);
         try {
-            signature.initVerify(
-                    KeyFactory.getInstance(ALGORITHM)
-                            .generatePublic(new X509EncodedKeySpec(token.publicKey().toArray())));
-            RowWriter content = content(token.clusterId(), token.publicKey(), token.claims());
-            signature.update(signed(content, token.claims()));
+            var encoded = new X509EncodedKeySpec(token.publicKey().toArray());
+            signature.initVerify(KeyFactory.getInstance(ALGORITHM).generatePublic(encoded));
+            signature.update(signed(content(token.publicKey(), token.claims()), token.claims()));
             return signature.verify(token.signature().toArray());
         } catch (SignatureException | InvalidKeySpecException | InvalidKeyException malformed) {
             return false;

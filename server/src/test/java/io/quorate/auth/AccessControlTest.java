@@ -589,9 +589,8 @@ final class AccessControlTest {
                         node,
                         AccessControl.Port.CLIENTS,
                         AccessPolicy.ACCESS_ROOT_OR_SELF,
-                        GroupId.FIRST,
                         remote,
-                        AFAR);
+                        new Permit(node.rights(), GroupId.FIRST, AFAR));
         authorizer.setCredential(new Credential.Certificate(Optional.of(user), List.of()));
         assertEquals(new CallAuthorizer.Verdict.Allowed(), authorizer.checkCredential());
         return Stream.generate(authorizer::chargeOwnChange)

@@ -103,11 +103,12 @@ final class SubjectWriter {
                         .or(() -> field(request, "name", ByteString.class));
         FieldDescriptor range = request.getDescriptorForType().findFieldByName("range");
         var fence = field(request, "fence", Fence.class);
-        if (fence.isPresent()) fence(fence.get());
+        if (fence.isPresent()) key(fence.get().getKeyspace(), fence.get().getKey());
         else if (context.isEmpty() || key.isEmpty()) details(request);
-        else if (range != null && request.hasField(range))
-            range(context.get(), (KeyRange) request.getField(range));
-        else key(context.get(), key.get());
+        else if (range != null && request.hasField(range)) {
+            var keys = (KeyRange) request.getField(range);
+            range(context.get(), keys.getStart(), keys.getEnd());
+        } else key(context.get().getKeyspace(), key.get());
     }
 
     /** The value of a field; empty if the request's type has no such field. */
@@ -118,24 +119,15 @@ final class SubjectWriter {
                 .map(type::cast);
     }
 
-    private void key(RequestContext context, ByteString key) throws IOException {
-        keyspace(context.getKeyspace());
+    private void key(String keyspace, ByteString key) throws IOException {
+        keyspace(keyspace);
         bytes("key", key);
-    }
-
-    private void range(RequestContext context, KeyRange range) throws IOException {
-        range(context, range.getStart(), range.getEnd());
     }
 
     private void range(RequestContext context, ByteString start, ByteString end)
             throws IOException {
-        key(context, start);
+        key(context.getKeyspace(), start);
         bytes("end", end);
-    }
-
-    private void fence(Fence fence) throws IOException {
-        keyspace(fence.getKeyspace());
-        bytes("key", fence.getKey());
     }
 
     private void keyspace(String name) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.auth.limit;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.memory.CallMeter;
+import io.quorate.transport.RemoteEnd;
 import io.quorate.v1.PipelineResponse;
 
 import java.net.InetSocketAddress;
@@ -31,15 +32,11 @@ public final class CallUsage {
     private boolean isWatch;
     private boolean isEnded;
 
-    CallUsage(
-            UserLimiter limiter,
-            UserUsage user,
-            ServerCall<?, ?> call,
-            InetSocketAddress connection) {
+    CallUsage(UserLimiter limiter, UserUsage user, ServerCall<?, ?> call) {
         this.limiter = limiter;
         this.user = user;
         this.call = call;
-        this.connection = connection;
+        this.connection = RemoteEnd.of(call).address();
     }
 
     /** Counts a request, or else returns its refusal. */

@@ -6,7 +6,6 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.transport.ConnectionTracker;
-import io.quorate.transport.RemoteEnd;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -48,7 +47,7 @@ public final class UserLimiter {
         UserUsage usage =
                 users.computeIfAbsent(
                         user, _ -> new UserUsage(limits, requests, responses, nowNanos()));
-        return new CallUsage(this, usage, call, RemoteEnd.of(call).address());
+        return new CallUsage(this, usage, call);
     }
 
     /** Forgets the users that were deleted. */
@@ -63,12 +62,7 @@ public final class UserLimiter {
     /** Counts the call's connection toward the user's limit, until that connection closes. */
     void connect(UserUsage user, ServerCall<?, ?> call, InetSocketAddress from) {
         if (!user.connected(from)) return;
-        Runnable closed =
-                () -> {
-                    synchronized (user) {
-                        user.disconnected(from);
-                    }
-                };
+        Runnable closed = () -> user.disconnected(from);
         connections
                 .of(call)
                 .ifPresentOrElse(open -> open.closeFuture().addListener(_ -> closed.run()), closed);

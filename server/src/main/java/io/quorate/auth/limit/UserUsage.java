@@ -91,7 +91,7 @@ final class UserUsage {
         return limits.connections() > 0 && connections.add(connection);
     }
 
-    void disconnected(InetSocketAddress connection) {
+    synchronized void disconnected(InetSocketAddress connection) {
         connections.remove(connection);
     }
 
