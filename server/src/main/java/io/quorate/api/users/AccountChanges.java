@@ -14,7 +14,6 @@ import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.access.Right;
-import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
@@ -129,8 +128,9 @@ public record AccountChanges(
                 });
     }
 
-    void resetRoot(Permit permit, String password, StreamObserver<AccountsResponse> call) {
-        submit(permit, password, hash -> new AccountChange.SetPassword(User.ROOT, hash), call);
+    void setPassword(
+            Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
+        submit(permit, password, hash -> new AccountChange.SetPassword(user, hash), call);
     }
 
     private StreamObserver<AccountsResponse> afterCopies(StreamObserver<AccountsResponse> call) {

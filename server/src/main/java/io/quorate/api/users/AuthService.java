@@ -163,6 +163,6 @@ public final class AuthService implements AuthGrpc.AsyncService {
 
     @Override
     public void resetRoot(ResetRootRequest request, StreamObserver<AccountsResponse> call) {
-        changes.resetRoot(Permit.ofCall(), request.getPassword(), call);
+        changes.setPassword(Permit.ofCall(), User.ROOT, request.getPassword(), call);
     }
 }

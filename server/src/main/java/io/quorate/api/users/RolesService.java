@@ -68,19 +68,7 @@ public record RolesService(AccountChanges changes) implements RolesGrpc.AsyncSer
     }
 
     private static Grant fromWire(RoleGrant grant, KeyValueMachine state) {
-        Right right =
-                switch (grant.getRight()) {
-                    case RIGHT_READ -> Right.READ;
-                    case RIGHT_WRITE -> Right.WRITE;
-                    case RIGHT_LOCK -> Right.LOCK;
-                    case RIGHT_LEASE -> Right.LEASE;
-                    case RIGHT_OBSERVE -> Right.OBSERVE;
-                    case RIGHT_OPERATE -> Right.OPERATE;
-                    case RIGHT_BACKUP -> Right.BACKUP;
-                    case RIGHT_ROOT -> Right.ROOT;
-                    case RIGHT_UNSPECIFIED, UNRECOGNIZED ->
-                            throw GrpcErrors.invalid("a grant has no right, or an unknown one");
-                };
+        Right right = right(grant.getRight().name());
         String name = grant.getKeyspace();
         boolean isOfAll = name.equals(ALL_KEYSPACES) || (name.isEmpty() && !right.isOfKeys());
         return new Grant(
@@ -88,6 +76,13 @@ public record RolesService(AccountChanges changes) implements RolesGrpc.AsyncSer
                 isOfAll ? Grant.ALL_KEYSPACES : keyspace(name, state),
                 Requests.bytes(grant.getStart()),
                 Requests.bytes(grant.getEnd()));
+    }
+
+    private static Right right(String wireName) {
+        for (Right right : Right.values()) {
+            if (wireName.equals(RIGHT_PREFIX + right.name())) return right;
+        }
+        throw GrpcErrors.invalid("a grant has no right, or an unknown one");
     }
 
     private static int keyspace(String name, KeyValueMachine state) {

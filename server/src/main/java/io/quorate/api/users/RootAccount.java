@@ -59,6 +59,6 @@ public record RootAccount(AccountChanges changes) {
         changes.atLeader(
                 RESET_SECONDS_MAX,
                 leader -> leader.resetRoot(request, observer),
-                () -> changes.resetRoot(Permit.NODE, password, observer));
+                () -> changes.setPassword(Permit.NODE, User.ROOT, password, observer));
     }
 }

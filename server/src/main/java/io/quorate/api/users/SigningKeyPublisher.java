@@ -35,10 +35,8 @@ final class SigningKeyPublisher {
     SigningKeyPublisher(AccountChanges changes) {
         this.changes = changes;
         Runnable retry = () -> publish(() -> {});
-        var _ =
-                changes.loop()
-                        .scheduleWithFixedDelay(
-                                retry, RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
+        EventLoop loop = changes.loop();
+        var _ = loop.scheduleWithFixedDelay(retry, RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
     }
 
     /**

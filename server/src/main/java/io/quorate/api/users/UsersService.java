@@ -20,16 +20,15 @@ import io.quorate.v1.UserRoleRequest;
 import io.quorate.v1.UsersGrpc;
 
 import java.util.Comparator;
+import java.util.function.Function;
 
 public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncService {
 
     @Override
     public void add(AddUserRequest request, StreamObserver<AccountsResponse> call) {
-        changes.submit(
-                Permit.ofCall(),
-                request.getPassword(),
-                hash -> new AccountChange.AddUser(request.getName(), hash, request.getRolesList()),
-                call);
+        Function<String, AccountChange> change =
+                hash -> new AccountChange.AddUser(request.getName(), hash, request.getRolesList());
+        changes.submit(Permit.ofCall(), request.getPassword(), change, call);
     }
 
     @Override
@@ -39,11 +38,7 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
 
     @Override
     public void setPassword(SetPasswordRequest request, StreamObserver<AccountsResponse> call) {
-        changes.submit(
-                Permit.ofCall(),
-                request.getPassword(),
-                hash -> new AccountChange.SetPassword(request.getName(), hash),
-                call);
+        changes.setPassword(Permit.ofCall(), request.getName(), request.getPassword(), call);
     }
 
     @Override
