@@ -19,6 +19,7 @@ import io.quorate.auth.RightsSync;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.memory.CallMeter;
+import io.quorate.core.engine.GroupId;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.WatchRequest;
@@ -56,13 +57,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             CallAuthorizer authorizer;
             try {
                 checks.check(spec, headers);
-                authorizer =
-                        access.authorizer(
-                                port,
-                                spec.policy(),
-                                Router.groupOf(headers),
-                                RemoteEnd.of(call),
-                                headers);
+                GroupId group = Router.groupOf(headers);
+                RemoteEnd remote = RemoteEnd.of(call);
+                authorizer = access.authorizer(port, spec.policy(), group, remote, headers);
             } catch (StatusRuntimeException refusal) {
                 return Responses.refuse(call, refusal);
             }
@@ -341,14 +338,13 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private void catchUp(int heldBytes, RightsSync.Listener then) {
             isWaiting = true;
             afterCatchUp = then;
-            access.sync()
-                    .catchUp(
-                            heldBytes,
-                            isCurrent -> {
-                                RightsSync.Listener next = afterCatchUp;
-                                afterCatchUp = _ -> {};
-                                resume(() -> next.caughtUp(isCurrent));
-                            });
+            access.sync().catchUp(heldBytes, this::caughtUp);
+        }
+
+        private void caughtUp(boolean isCurrent) {
+            RightsSync.Listener next = afterCatchUp;
+            afterCatchUp = _ -> {};
+            resume(() -> next.caughtUp(isCurrent));
         }
 
         private void resume(Runnable step) {

@@ -34,15 +34,9 @@ public record MemberForwarder(ForwardingChannels channels, NodeId self, Supplier
             throw GrpcErrors.unsupported("a stream is not forwarded to a given member; not done");
         }
         var member = new NodeId(requested);
-        ForwardingChannels.Target target =
-                members.get()
-                        .find(member)
-                        .flatMap(channels::to)
-                        .orElseThrow(() -> unreachable(member));
-        return new ForwardedCall<>(channels, call, target, ofGroup, () -> unreachable(member));
-    }
-
-    private StatusRuntimeException unreachable(NodeId member) {
-        return ApiError.MEMBER_UNREACHABLE.notDone(self + " cannot reach " + member);
+        Supplier<StatusRuntimeException> unreachable =
+                () -> ApiError.MEMBER_UNREACHABLE.notDone(self + " cannot reach " + member);
+        var target = members.get().find(member).flatMap(channels::to).orElseThrow(unreachable);
+        return new ForwardedCall<>(channels, call, target, ofGroup, unreachable);
     }
 }
