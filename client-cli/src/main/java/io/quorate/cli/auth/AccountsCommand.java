@@ -22,11 +22,9 @@ abstract class AccountsCommand extends Subcommand {
      */
     final int report(AccountsResult result, String text, Consumer<Json> more) throws IOException {
         List<String> lagging = result.laggingKeyspaces();
-        print(
-                text,
-                json ->
-                        more.accept(
-                                json.header(result.header()).field("lagging_keyspaces", lagging)));
+        Consumer<Json> fields =
+                json -> json.header(result.header()).field("lagging_keyspaces", lagging);
+        print(text, fields.andThen(more));
         if (!lagging.isEmpty()) {
             noteUnlessJson(
                     "the old rights may still hold in these keyspaces,"

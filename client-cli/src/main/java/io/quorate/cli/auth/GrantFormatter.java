@@ -12,13 +12,10 @@ final class GrantFormatter {
 
     /** The grant as arguments of 'kvctl role revoke'. Keys are escaped to stay on one line. */
     static String words(Grant grant) {
-        if (!grant.right().isOfKeys()) return Text.lowerCase(grant.right());
+        String right = Text.lowerCase(grant.right());
+        if (!grant.right().isOfKeys()) return right;
         String keyspace = Text.word(Bytes.utf8(grant.keyspace()));
-        return Text.lowerCase(grant.right())
-                + " --keyspace "
-                + keyspace
-                + " "
-                + words(grant.keys());
+        return right + " --keyspace " + keyspace + " " + words(grant.keys());
     }
 
     private static String words(Keys keys) {

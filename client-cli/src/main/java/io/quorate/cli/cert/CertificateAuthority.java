@@ -88,12 +88,9 @@ record CertificateAuthority(Credential own) {
 
     /** The key usages. A node is both server and client, since it also dials other members. */
     private static ExtendedKeyUsage purposes(Subject subject) {
+        KeyPurposeId[] both = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
         return switch (subject) {
-            case Subject.Node _ ->
-                    new ExtendedKeyUsage(
-                            new KeyPurposeId[] {
-                                KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                            });
+            case Subject.Node _ -> new ExtendedKeyUsage(both);
             case Subject.User _ -> new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
         };
     }
@@ -130,17 +127,12 @@ record CertificateAuthority(Credential own) {
             X500Name issuer, X500Name subject, PublicKey key, Duration validity)
             throws IOException, GeneralSecurityException {
         Instant now = Instant.now();
-        return new JcaX509v3CertificateBuilder(
-                        issuer,
-                        new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE),
-                        Date.from(now.minus(BACKDATE)),
-                        Date.from(now.plus(validity)),
-                        subject,
-                        key)
-                .addExtension(
-                        Extension.subjectKeyIdentifier,
-                        false,
-                        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+        Date from = Date.from(now.minus(BACKDATE));
+        Date until = Date.from(now.plus(validity));
+        var serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
+        var keyId = new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key);
+        return new JcaX509v3CertificateBuilder(issuer, serial, from, until, subject, key)
+                .addExtension(Extension.subjectKeyIdentifier, false, keyId);
     }
 
     private static X509Certificate signed(X509v3CertificateBuilder draft, PrivateKey key)
