@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,16 +32,6 @@ final class ChecksummedFile {
 
     private ChecksummedFile() {}
 
-    sealed interface Content {
-        record Missing() implements Content {}
-
-        /** The file exists, but its checksum does not match its text. */
-        record Corrupt(String text) implements Content {}
-
-        /** The text without its checksum. */
-        record Valid(String text) implements Content {}
-    }
-
     /** Replaces the file durably. When this returns, a power cut cannot undo it. */
     static void write(Path path, String text) throws IOException {
         Path temporary = path.resolveSibling(path.getFileName() + ".new");
@@ -58,18 +49,23 @@ final class ChecksummedFile {
         FileDisk.fsync(path.toAbsolutePath().getParent());
     }
 
-    static Content read(Path path) throws IOException {
+    /**
+     * Reads the text without its checksum; empty if there is no file.
+     *
+     * @param corrupt makes the exception for a wrong checksum, given the file's whole text
+     */
+    static Optional<String> read(Path path, Function<String, IOException> corrupt)
+            throws IOException {
         byte[] bytes;
         try (var in = Files.newInputStream(path)) {
             bytes = in.readNBytes(BYTES_MAX + 1);
         } catch (NoSuchFileException none) {
-            return new Content.Missing();
+            return Optional.empty();
         }
         String text = bytes.length > BYTES_MAX ? "" : decode(bytes).orElse("");
         String body = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM_PREFIX)));
-        return text.equals(withChecksum(body))
-                ? new Content.Valid(body)
-                : new Content.Corrupt(text);
+        if (!text.equals(withChecksum(body))) throw corrupt.apply(text);
+        return Optional.of(body);
     }
 
     /**
@@ -80,15 +76,9 @@ final class ChecksummedFile {
      */
     static Optional<Matcher> readMatching(Path path, Pattern pattern, Supplier<IOException> corrupt)
             throws IOException {
-        return switch (read(path)) {
-            case Content.Missing _ -> Optional.empty();
-            case Content.Corrupt _ -> throw corrupt.get();
-            case Content.Valid(String text) -> {
-                Matcher parts = pattern.matcher(text);
-                if (!parts.matches()) throw corrupt.get();
-                yield Optional.of(parts);
-            }
-        };
+        Optional<Matcher> parts = read(path, _ -> corrupt.get()).map(pattern::matcher);
+        if (parts.isPresent() && !parts.get().matches()) throw corrupt.get();
+        return parts;
     }
 
     private static Optional<String> decode(byte[] bytes) {

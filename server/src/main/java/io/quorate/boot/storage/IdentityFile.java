@@ -1,6 +1,5 @@
 package io.quorate.boot.storage;
 
-import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -137,18 +136,16 @@ public record IdentityFile(
 
     /** Reads a directory's identity; empty if it has none yet. */
     static Optional<IdentityFile> read(Path directory) throws IOException {
-        return switch (ChecksummedFile.read(directory.resolve(FILE))) {
-            case Content.Missing _ -> Optional.empty();
-            case Content.Corrupt(String text) -> {
-                refuseNewer(directory, text);
-                throw corrupt(directory);
-            }
-            case Content.Valid(String text) -> Optional.of(parse(directory, text));
-        };
+        Optional<String> text =
+                ChecksummedFile.read(
+                        directory.resolve(FILE),
+                        whole -> tooNew(directory, whole).orElse(corrupt(directory)));
+        return text.isEmpty() ? Optional.empty() : Optional.of(parse(directory, text.get()));
     }
 
     private static IdentityFile parse(Path directory, String text) throws DataDirectoryException {
-        refuseNewer(directory, text);
+        Optional<DataDirectoryException> tooNew = tooNew(directory, text);
+        if (tooNew.isPresent()) throw tooNew.get();
         Matcher body = BODY.matcher(text);
         if (!body.matches() || !NodeId.isValid(body.group(2))) throw corrupt(directory);
         String engine = Objects.requireNonNullElse(body.group(5), EngineKind.RAFT.word());
@@ -160,14 +157,15 @@ public record IdentityFile(
                 Optional.ofNullable(body.group(4)).map(HexFormat.of()::parseHex).map(Bytes::wrap));
     }
 
-    /** Refuses a newer format, even with a bad checksum: that format may use another checksum. */
-    private static void refuseNewer(Path directory, String text) throws DataDirectoryException {
+    /** The error for a newer format. Its checksum does not count: it may be of another kind. */
+    private static Optional<DataDirectoryException> tooNew(Path directory, String text) {
         Matcher format = FORMAT_LINE.matcher(text);
-        if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;
+        if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT)
+            return Optional.empty();
         String why =
                 "has format %s of a later version; this version reads up to format %s"
                         .formatted(format.group(1), FORMAT);
-        throw new DataDirectoryException(directory, why);
+        return Optional.of(new DataDirectoryException(directory, why));
     }
 
     private static DataDirectoryException corrupt(Path directory) {

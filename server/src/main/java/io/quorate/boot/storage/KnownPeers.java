@@ -1,6 +1,5 @@
 package io.quorate.boot.storage;
 
-import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.core.NodeId;
 
 import java.io.IOException;
@@ -37,19 +36,12 @@ public final class KnownPeers {
     static KnownPeers read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         Map<NodeId, Long> incarnations = new TreeMap<>();
-        switch (ChecksummedFile.read(file)) {
-            case Content.Missing _ -> {}
-            case Content.Corrupt _ -> throw corrupt(directory);
-            case Content.Valid valid -> {
-                for (String line : valid.text().lines().toList()) {
-                    Matcher parts = LINE.matcher(line);
-                    if (!parts.matches() || !NodeId.isValid(parts.group(1))) {
-                        throw corrupt(directory);
-                    }
-                    incarnations.put(
-                            new NodeId(parts.group(1)), Long.parseUnsignedLong(parts.group(2), 16));
-                }
-            }
+        String text = ChecksummedFile.read(file, _ -> corrupt(directory)).orElse("");
+        for (String line : text.lines().toList()) {
+            Matcher parts = LINE.matcher(line);
+            if (!parts.matches() || !NodeId.isValid(parts.group(1))) throw corrupt(directory);
+            long incarnation = Long.parseUnsignedLong(parts.group(2), 16);
+            incarnations.put(new NodeId(parts.group(1)), incarnation);
         }
         return new KnownPeers(file, incarnations);
     }

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The small files in a node's data directory. */
 @Isolated
@@ -24,6 +26,6 @@ final class ChecksummedFileTest {
         ChecksummedFile.write(path, "old\n");
         List<Path> forced = FsyncRecorder.during(() -> ChecksummedFile.write(path, "new\n"));
         assertEquals(List.of(directory.resolve("identity.new"), directory), forced);
-        assertEquals(new ChecksummedFile.Content.Valid("new\n"), ChecksummedFile.read(path));
+        assertEquals(Optional.of("new\n"), ChecksummedFile.read(path, IOException::new));
     }
 }
