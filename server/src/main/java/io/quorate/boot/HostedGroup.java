@@ -89,7 +89,7 @@ final class HostedGroup extends HostedReplica {
         this.liveBytes =
                 new LoopValue<>(node.threads().eventLoop(), () -> state.keyspaces().bytes());
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
-        var snapshots = new StateThreadSnapshots(states);
+        var snapshots = new StateThreadSnapshots(states.work());
         Supplier<JournalStats> disk = () -> node.threads().journalWiring().stats(id);
         this.served =
                 new ServedGroup(id, kind, engine.view(), mailbox, state, watches, snapshots, disk);

@@ -93,7 +93,7 @@ final class HostedRing extends HostedReplica {
     void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().rings().register(id, node.peers().of(id), replica::ring);
-        node.servers().serve(served, new StateThreadSnapshots(states));
+        node.servers().serve(served, new StateThreadSnapshots(states.work()));
     }
 
     @Override

@@ -9,7 +9,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,11 +27,6 @@ public final class StateThread implements StateWorker.TaskRunner {
 
     /** The thread ends after this time without work, so that an idle group costs no thread. */
     private static final long IDLE_SECONDS_MAX = 5;
-
-    /** Work on a group's state files that the replica did not request, such as a backup. */
-    public interface Task<T> {
-        T of(StateDirectories directories) throws IOException;
-    }
 
     /** Whether a store writes what it has in memory before it is closed. */
     public enum Flush {
@@ -100,25 +94,6 @@ public final class StateThread implements StateWorker.TaskRunner {
     @Override
     public void snapshotFailed(IOException why) {
         LOG.error("cannot take or read a snapshot: {}", why.toString());
-    }
-
-    /**
-     * Runs a task on the state directories. {@code then} gets the result on this thread; empty if
-     * the task failed.
-     */
-    public <T> void submit(Task<T> task, Consumer<Optional<T>> then) {
-        post(
-                StateWorker.Cost.BLOCK,
-                () -> {
-                    Optional<T> result;
-                    try {
-                        result = Optional.of(task.of(directories));
-                    } catch (IOException failed) {
-                        snapshotFailed(failed);
-                        result = Optional.empty();
-                    }
-                    then.accept(result);
-                });
     }
 
     /**

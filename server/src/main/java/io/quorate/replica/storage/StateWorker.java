@@ -41,6 +41,11 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         void run() throws IOException;
     }
 
+    /** Work on a group's state files that the replica did not request, such as a backup. */
+    public interface Job<T> {
+        T of(StateDirectories directories) throws IOException;
+    }
+
     private interface Work<T> {
         T run() throws IOException;
     }
@@ -102,6 +107,11 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
             runner.snapshotFailed(failed);
             return Optional.empty();
         }
+    }
+
+    /** Queues a job. {@code then} gets its result on the runner's thread; empty if it failed. */
+    public <T> void submit(Job<T> job, Consumer<Optional<T>> then) {
+        runner.post(Cost.BLOCK, () -> then.accept(orEmpty(() -> Optional.of(job.of(directories)))));
     }
 
     @Override
@@ -168,12 +178,8 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
 
     @Override
     public void write(Bytes id, int file, long offset, Bytes content) {
-        postIncoming(
-                id,
-                Cost.BLOCK,
-                () ->
-                        new SnapshotResult.Written(
-                                id, file, directories.write(id, file, offset, content)));
+        Work<Long> write = () -> directories.write(id, file, offset, content);
+        postIncoming(id, Cost.BLOCK, () -> new SnapshotResult.Written(id, file, write.run()));
     }
 
     @Override

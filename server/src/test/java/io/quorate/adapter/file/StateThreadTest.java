@@ -44,15 +44,16 @@ class StateThreadTest {
 
     /** A long task whose caller is gone when it ends. */
     private void beginSomethingLong() throws InterruptedException {
-        states.submit(
-                _ -> {
-                    begun.countDown();
-                    awaitEnd();
-                    return "done";
-                },
-                _ -> {
-                    throw new RejectedExecutionException("the loop has ended");
-                });
+        states.work()
+                .submit(
+                        _ -> {
+                            begun.countDown();
+                            awaitEnd();
+                            return "done";
+                        },
+                        _ -> {
+                            throw new RejectedExecutionException("the loop has ended");
+                        });
         begun.await();
     }
 
@@ -76,7 +77,7 @@ class StateThreadTest {
     @Test
     void whatHasNotBegunIsLeftUndone() throws Exception {
         beginSomethingLong();
-        states.submit(_ -> failures.add(new AssertionError("it began")), _ -> {});
+        states.work().submit(_ -> failures.add(new AssertionError("it began")), _ -> {});
         states.stop();
         mayEnd.countDown();
         assertTrue(states.hasEndedWithin(LONG));
@@ -106,12 +107,13 @@ class StateThreadTest {
                     throw new RejectedExecutionException("nobody stops");
                 });
         var responses = new LinkedBlockingQueue<Optional<String>>();
-        states.submit(
-                _ -> {
-                    throw failed;
-                },
-                responses::add);
-        states.submit(_ -> "done", responses::add);
+        states.work()
+                .submit(
+                        _ -> {
+                            throw failed;
+                        },
+                        responses::add);
+        states.work().submit(_ -> "done", responses::add);
         assertEquals(Optional.empty(), assertDoesNotThrow(responses::take));
         assertEquals(Optional.of("done"), assertDoesNotThrow(responses::take));
         assertSame(failed, failures.poll());
