@@ -20,6 +20,8 @@ import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.RowWriter;
 import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.GroupAppend;
@@ -37,7 +39,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -124,10 +125,7 @@ final class BackupRestorer {
      * ids and refuse to form a cluster.
      */
     private static Bytes restoreId(Bytes snapshot) {
-        var hash = new ContentHash();
-        hash.add(RESTORE_SEMANTICS);
-        hash.add(snapshot);
-        return hash.finish();
+        return ContentHash.of(RESTORE_SEMANTICS, snapshot);
     }
 
     /**
@@ -137,10 +135,8 @@ final class BackupRestorer {
      * @param restoreId identifies the restored state; each member keeps it in its identity file
      */
     static long clusterId(long plain, Bytes restoreId) {
-        var hash = new ContentHash();
-        hash.add(ByteBuffer.allocate(Long.BYTES).putLong(0, plain));
-        hash.add(restoreId);
-        return ByteBuffer.wrap(hash.finish().toArray()).getLong();
+        Bytes plainId = new RowWriter(Long.BYTES).fixedLong(plain).done();
+        return BigEndian.getLong(ContentHash.of(plainId, restoreId), 0);
     }
 
     private static void fill(

@@ -6,7 +6,6 @@ import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.DataDirectoryException;
 import io.quorate.boot.storage.IdentityFile;
-import io.quorate.core.Bytes;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.peer.ClusterIdFetcher;
 import io.quorate.wire.Address;
@@ -31,13 +30,17 @@ public final class ClusterIdResolver {
         if (config.isJoining()) return resolveByJoin(config);
         if (config.cluster().restoreFrom().isPresent())
             BackupRestorer.run(config, config.cluster().restoreFrom().get());
+        return identityOf(config)
+                .flatMap(IdentityFile::restoreId)
+                .map(name -> BackupRestorer.clusterId(config.cluster().id(), name))
+                .map(config::withClusterId)
+                .orElse(config);
+    }
+
+    /** The identity of the node's data directory; empty if it holds no data yet. */
+    static Optional<IdentityFile> identityOf(KvdConfig config) throws StartupException {
         try {
-            Optional<Bytes> restored =
-                    DataDirectory.identityOf(config.node().dataDir())
-                            .flatMap(IdentityFile::restoreId);
-            return restored.map(name -> BackupRestorer.clusterId(config.cluster().id(), name))
-                    .map(config::withClusterId)
-                    .orElse(config);
+            return DataDirectory.identityOf(config.node().dataDir());
         } catch (DataDirectoryException refused) {
             throw new StartupException(refused.getMessage(), refused);
         }

@@ -3,8 +3,6 @@ package io.quorate.boot.recovery;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
-import io.quorate.boot.storage.DataDirectory;
-import io.quorate.boot.storage.DataDirectoryException;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.PromotionFile;
@@ -61,7 +59,8 @@ public final class SoleSurvivor {
         if (given.cluster().restoreFrom().isPresent()) {
             throw new StartupException("--sole-survivor and --restore-from exclude each other");
         }
-        refuseWithoutData(given.node().dataDir());
+        // Require existing data, so that a typo in --data-dir creates no new directory.
+        if (ClusterIdResolver.identityOf(given).isEmpty()) throw noDataIn(given.node().dataDir());
         KvdConfig config = ClusterIdResolver.resolve(given);
         NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
         try {
@@ -74,15 +73,6 @@ public final class SoleSurvivor {
         }
     }
 
-    /** Requires existing data, so that a typo in {@code --data-dir} creates no new directory. */
-    private static void refuseWithoutData(Path dataDir) throws StartupException {
-        try {
-            if (DataDirectory.identityOf(dataDir).isEmpty()) throw noDataIn(dataDir);
-        } catch (DataDirectoryException refused) {
-            throw new StartupException(refused.getMessage(), refused);
-        }
-    }
-
     private static StartupException noDataIn(Path dataDir) {
         return new StartupException("there is no data in " + dataDir);
     }
@@ -92,9 +82,8 @@ public final class SoleSurvivor {
             throws IOException, JournalCorruptException, StartupException {
         NodeId self = config.id();
         checkRecoverable(storage);
-        var first =
-                new GroupLog(
-                        GroupId.FIRST, config.consensus().engine(), storage.first().recovered());
+        EngineKind engine = config.consensus().engine();
+        var first = new GroupLog(GroupId.FIRST, engine, storage.first().recovered());
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
         var opener =
@@ -120,11 +109,9 @@ public final class SoleSurvivor {
         boolean fences =
                 !isFenced(self, storage.promotion())
                         && (beginsEpoch || storage.promotion().plan().isPresent());
-        if (fences)
-            PromotionFile.write(
-                    storage.directory().path(),
-                    PromotionState.ofSurvivor(config.node().site(), alone));
-        else PromotionFile.delete(storage.directory().path());
+        Path dataDir = storage.directory().path();
+        if (!fences) PromotionFile.delete(dataDir);
+        else PromotionFile.write(dataDir, PromotionState.ofSurvivor(config.node().site(), alone));
         if (appends.isEmpty()) return self + " is already the only member";
         LogId last = last(first.found);
         String groups = appends.size() > 1 ? " of " + appends.size() + " groups" : "";

@@ -93,14 +93,9 @@ public record NodeStorage(
         try (var ofJournal = new CloseGuard(journal::close)) {
             journal.registerGroups(roster.directory());
             ResourceBudgets budgets = ResourceBudgets.of(config, memory);
-            GroupStorage.LogSource log =
-                    promotion
-                            .pending(config.id())
-                            .map(plan -> promoted(plan, config, roster, journal))
-                            .orElseGet(() -> GroupStorage.LogSource.in(journal, config.id()));
-            GroupStorage<KeyValueMachine> first =
-                    new GroupStorage.Opener(config, budgets, listener, log)
-                            .first(directory.store());
+            GroupStorage.LogSource log = logSource(promotion, config, roster, journal);
+            var opener = new GroupStorage.Opener(config, budgets, listener, log);
+            GroupStorage<KeyValueMachine> first = opener.first(directory.store());
             try (var ofStore = new CloseGuard(first.directories()::close)) {
                 if (first.recovered().hole().isPresent()) journal.holes().forEach(LOG::error);
                 JournalBinding binding = bindJournal(known, directory, journal);
@@ -114,19 +109,21 @@ public record NodeStorage(
     }
 
     /**
-     * Supplies the groups' logs at startup, after this node's standby site was promoted to primary.
-     * Each consensus group's log is first changed as the promotion plan requires, and then read.
+     * Supplies the groups' logs at startup. If this node's standby site was promoted to primary,
+     * each consensus group's log is first changed as the promotion plan requires, and then read.
      */
-    private static GroupStorage.LogSource promoted(
-            PromotionPlan plan, KvdConfig config, RosterFile roster, Journal journal) {
+    private static GroupStorage.LogSource logSource(
+            PromotionState promotion, KvdConfig config, RosterFile roster, Journal journal) {
         var plain = GroupStorage.LogSource.in(journal, config.id());
+        Optional<PromotionPlan> plan = promotion.pending(config.id());
+        if (plan.isEmpty()) return plain;
         return (group, applied, members) -> {
             Optional<EngineKind> engine =
                     group.isFirst()
                             ? Optional.of(config.consensus().engine())
                             : roster.directory().find(group).flatMap(KeyspaceLocation::engine);
             if (engine.isPresent())
-                plan.carryOut(config.id(), group, engine.get(), journal, applied);
+                plan.get().carryOut(config.id(), group, engine.get(), journal, applied);
             return plain.after(group, applied, members);
         };
     }

@@ -36,9 +36,10 @@ public final class ContentHash {
         return Bytes.wrap(digest.digest());
     }
 
-    public static Bytes of(Bytes content) {
+    /** The hash of the parts, one after the other. */
+    public static Bytes of(Bytes... parts) {
         var hash = new ContentHash();
-        hash.add(content);
+        for (Bytes part : parts) hash.add(part);
         return hash.finish();
     }
 
