@@ -51,26 +51,15 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
     }
 
     /** A key range (end exclusive), with estimates of its stored and its live bytes. */
-    final class Usage {
-        final byte[] from;
-        final byte[] to;
-        final long storedBytes;
-        final long liveBytes;
-
-        private Usage(byte[] from, byte[] to, long storedBytes, long liveBytes) {
-            this.from = from;
-            this.to = to;
-            this.storedBytes = storedBytes;
-            this.liveBytes = liveBytes;
-        }
-
+    @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
+    record Usage(byte[] from, byte[] to, long storedBytes, long liveBytes) {
         boolean isLast() {
             return Arrays.equals(to, END);
         }
+    }
 
-        boolean isWorthCompacting() {
-            return isWorthFreeing(storedBytes - liveBytes, storedBytes);
-        }
+    boolean isWorthCompacting(Usage range) {
+        return isWorthFreeing(range.storedBytes - range.liveBytes, range.storedBytes);
     }
 
     /** Whether files of {@code storedBytes} have enough garbage to be rewritten. */
@@ -90,7 +79,7 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
                 RocksIterator rows = db.newIterator(family, options)) {
             rows.seek(from);
             Usage gap = upTo(rows, from, 0);
-            if (gap.isWorthCompacting()) return gap;
+            if (isWorthCompacting(gap)) return gap;
             long live = 0;
             byte[] before = FIRST;
             for (; rows.isValid() && live < STEP_BYTES_MAX; rows.next()) {

@@ -222,11 +222,11 @@ final class ManualCompactor implements AutoCloseable {
         /** Returns whether the pass goes on. */
         private boolean compactNextRange() throws RocksDBException {
             GarbageScan.Usage range = scan.next(next);
-            if (range.isWorthCompacting()) compact(range);
-            next = range.to;
+            if (scan.isWorthCompacting(range)) compact(range);
+            next = range.to();
             // The column family CHANGES is sorted by revision, and only its oldest rows are
             // deleted. So once a range is mostly live rows, the scan can stop.
-            boolean isRestLive = family == ColumnFamily.CHANGES && !range.isWorthCompacting();
+            boolean isRestLive = family == ColumnFamily.CHANGES && !scan.isWorthCompacting(range);
             return !range.isLast() && !isRestLive;
         }
 
@@ -271,10 +271,10 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         private void compact(GarbageScan.Usage range) throws RocksDBException {
-            double livePart = (double) range.liveBytes / range.storedBytes;
+            double livePart = (double) range.liveBytes() / range.storedBytes();
             rewrite(
                     (long) (livePart * bytesOfFilesAround(range)),
-                    () -> db.compactRange(handle, range.from, range.to, options));
+                    () -> db.compactRange(handle, range.from(), range.to(), options));
         }
 
         /**
@@ -297,11 +297,11 @@ final class ManualCompactor implements AutoCloseable {
 
         /** The stored size of a key range, widened to cover every SST file that it overlaps. */
         private long bytesOfFilesAround(GarbageScan.Usage range) {
-            byte[] from = range.from;
-            byte[] to = range.to;
+            byte[] from = range.from();
+            byte[] to = range.to();
             for (SstFileMetaData file : files().toList()) {
-                if (isBefore(file.largestKey(), range.from)) continue;
-                if (isBefore(range.to, file.smallestKey())) continue;
+                if (isBefore(file.largestKey(), range.from())) continue;
+                if (isBefore(range.to(), file.smallestKey())) continue;
                 if (isBefore(file.smallestKey(), from)) from = file.smallestKey();
                 if (isBefore(to, file.largestKey())) to = file.largestKey();
             }

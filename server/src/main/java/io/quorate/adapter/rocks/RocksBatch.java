@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.Varints;
 
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -83,9 +84,8 @@ final class RocksBatch implements StoreBatch {
         int valueSize = first.size() + second.size() + third.size();
         ensureCapacity((long) RECORD_BYTES_MAX + key.size() + valueSize);
         begin(FAMILY_VALUE, family);
-        writeSize(key.size());
-        write(key);
-        writeSize(valueSize);
+        writeSized(key);
+        at = Varints.write(buffer, at, valueSize);
         write(first);
         write(second);
         write(third);
@@ -96,18 +96,15 @@ final class RocksBatch implements StoreBatch {
         ensureCapacity((long) RECORD_BYTES_MAX + key.size());
         begin(FAMILY_DELETION, family);
         if (family == ColumnFamily.VALUES) deletedValues++;
-        writeSize(key.size());
-        write(key);
+        writeSized(key);
     }
 
     @Override
     public void deleteRange(ColumnFamily family, Bytes from, Bytes to) {
         ensureCapacity((long) RECORD_BYTES_MAX + from.size() + to.size());
         begin(FAMILY_RANGE_DELETION, family);
-        writeSize(from.size());
-        write(from);
-        writeSize(to.size());
-        write(to);
+        writeSized(from);
+        writeSized(to);
     }
 
     @Override
@@ -179,7 +176,7 @@ final class RocksBatch implements StoreBatch {
 
     private void begin(byte tag, ColumnFamily family) {
         buffer[at++] = tag;
-        writeSize(familyIds[family.ordinal()]);
+        at = Varints.write(buffer, at, familyIds[family.ordinal()]);
         count++;
         if (tag == FAMILY_VALUE) putFamilies.add(family);
         else deleteFamilies.add(family);
@@ -199,17 +196,13 @@ final class RocksBatch implements StoreBatch {
         buffer = Arrays.copyOf(buffer, (int) grown);
     }
 
-    private void writeSize(int size) {
-        int rest = size;
-        while (rest >= 0x80) {
-            buffer[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        buffer[at++] = (byte) rest;
+    private void writeSized(Bytes bytes) {
+        at = Varints.write(buffer, at, bytes.size());
+        write(bytes);
     }
 
     private void write(Bytes bytes) {
-        System.arraycopy(bytes.array(), bytes.arrayOffset(), buffer, at, bytes.size());
+        bytes.copyTo(buffer, at);
         at += bytes.size();
     }
 }

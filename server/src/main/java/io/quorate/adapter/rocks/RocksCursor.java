@@ -3,6 +3,7 @@ package io.quorate.adapter.rocks;
 import io.quorate.core.Bytes;
 import io.quorate.core.store.StoreCursor;
 
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -24,21 +25,16 @@ final class RocksCursor implements StoreCursor {
     private Bytes value = Bytes.EMPTY;
     private volatile boolean released;
 
-    RocksCursor(
-            RocksView view,
-            CloseGuard guard,
-            RocksDB db,
-            RocksIterator iterator,
-            ReadOptions options,
-            Slice bound,
-            long skippedBefore) {
-        this.db = db;
-        this.skippedBefore = skippedBefore;
+    /** A cursor that ends before {@code to}, and has no row until a seek. Hold the close guard. */
+    RocksCursor(RocksView view, ColumnFamilyHandle family, Bytes to) {
         this.view = view;
-        this.guard = guard;
-        this.iterator = iterator;
-        this.options = options;
-        this.bound = bound;
+        this.guard = view.guard;
+        this.db = view.db;
+        this.bound = new Slice(to.toArray());
+        this.options = new ReadOptions(view.readOptions);
+        options.setFillCache(false).setIterateUpperBound(bound);
+        this.skippedBefore = skipped(db);
+        this.iterator = db.newIterator(family, options);
     }
 
     /** Throws if the store was closed. Returning false would look like the end of the rows. */
@@ -93,15 +89,20 @@ final class RocksCursor implements StoreCursor {
         guard.acquire();
         try {
             requireOpen();
-            iterator.seek(to.toArray());
-            load();
+            moveTo(to);
         } finally {
             guard.release();
         }
     }
 
+    /** Like {@link #seek}, for a caller that holds the close guard. */
+    void moveTo(Bytes to) {
+        iterator.seek(to.toArray());
+        load();
+    }
+
     /** Copies the iterator's current row. The caller must hold the close guard. */
-    void load() {
+    private void load() {
         valid = iterator.isValid();
         key = valid ? Bytes.wrap(iterator.key()) : Bytes.EMPTY;
         value = valid ? Bytes.wrap(iterator.value()) : Bytes.EMPTY;

@@ -7,8 +7,6 @@ import io.quorate.core.store.StoreView;
 
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 import java.util.ArrayList;
@@ -21,11 +19,11 @@ import java.util.Optional;
  */
 final class RocksView implements StoreView {
 
+    final RocksDB db;
+    final CloseGuard guard;
+    final ReadOptions readOptions;
     private final RocksStore store;
-    private final RocksDB db;
-    private final CloseGuard guard;
     private final Snapshot snapshot;
-    private final ReadOptions readOptions;
     private final ReadOptions unverifiedOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();
     private boolean released;
@@ -57,16 +55,9 @@ final class RocksView implements StoreView {
         guard.acquire();
         try {
             requireOpen();
-            Slice bound = new Slice(to.toArray());
-            ReadOptions options =
-                    new ReadOptions(readOptions).setFillCache(false).setIterateUpperBound(bound);
-            long skipped = RocksCursor.skipped(db);
-            RocksIterator iterator = db.newIterator(store.handle(family), options);
-            RocksCursor cursor =
-                    new RocksCursor(this, guard, db, iterator, options, bound, skipped);
+            var cursor = new RocksCursor(this, store.handle(family), to);
             cursors.add(cursor);
-            iterator.seek(from.toArray());
-            cursor.load();
+            cursor.moveTo(from);
             return cursor;
         } finally {
             guard.release();
