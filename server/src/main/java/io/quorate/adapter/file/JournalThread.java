@@ -1,6 +1,5 @@
 package io.quorate.adapter.file;
 
-import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Journal;
@@ -112,16 +111,12 @@ public final class JournalThread implements AutoCloseable {
 
     /** Writes at most one batch and serves at most one read of entries. Returns false if idle. */
     private boolean turn() throws IOException, JournalCorruptException {
-        preallocator.fault().ifPresent(JournalThread::fail);
+        preallocator.requireNoFault();
         work.pollPreallocator(clusterVersion);
         boolean hasWritten = writeBatch();
         if (!work.hasFetch()) return hasWritten;
         work.fetch();
         return true;
-    }
-
-    private static void fail(Throwable fault) {
-        throw new InvariantViolation("the preparing of segments ended", fault);
     }
 
     private boolean writeBatch() throws IOException {

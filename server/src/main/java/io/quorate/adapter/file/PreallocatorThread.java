@@ -1,5 +1,6 @@
 package io.quorate.adapter.file;
 
+import io.quorate.core.InvariantViolation;
 import io.quorate.replica.journal.SegmentAllocator;
 import io.quorate.replica.journal.SegmentPreallocator;
 import io.quorate.replica.journal.SpareSegment;
@@ -80,9 +81,9 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** The failure that ended the thread, if there was one. */
-    Optional<Throwable> fault() {
-        return Optional.ofNullable(fault);
+    /** Throws the failure that ended the thread, if there was one. */
+    void requireNoFault() {
+        if (fault != null) throw new InvariantViolation("the preparing of segments ended", fault);
     }
 
     private void run() {

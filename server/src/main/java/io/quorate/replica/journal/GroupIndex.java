@@ -152,21 +152,18 @@ final class GroupIndex {
     }
 
     private void removeOverwritten(long index) {
-        Map.Entry<Long, Extent> floor = extents.floorEntry(index);
-        if (floor == null || floor.getValue().last < index) return;
-        Extent old = floor.getValue();
+        Extent old = at(index);
+        if (old == null || old.first > index) return;
         remove(old);
         if (old.first < index) add(old.part(old.first, index - 1));
         if (old.last > index) add(old.part(index + 1, old.last));
     }
 
     void truncateSuffix(long from) {
-        Map.Entry<Long, Extent> last = extents.lastEntry();
-        while (last != null && last.getValue().last >= from) {
-            Extent old = last.getValue();
+        while (!extents.isEmpty() && lastIndex() >= from) {
+            Extent old = extents.lastEntry().getValue();
             remove(old);
             if (old.first < from) add(old.part(old.first, from - 1));
-            last = extents.lastEntry();
         }
     }
 

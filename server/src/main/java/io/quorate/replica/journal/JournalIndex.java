@@ -224,10 +224,8 @@ final class JournalIndex {
             throws JournalCorruptException {
         int remaining = to - offset - JournalFormat.RECORD_HEADER_BYTES;
         int body = remaining < 0 ? -1 : buffer.getInt(offset + shift);
-        int least =
-                remaining < 0
-                        ? 0
-                        : bodyBytesMin(buffer.get(offset + shift + JournalFormat.RECORD_KIND));
+        int kindAt = offset + shift + JournalFormat.RECORD_KIND;
+        int least = remaining < 0 ? 0 : bodyBytesMin(buffer.get(kindAt));
         if (body < least || body > remaining) {
             throw JournalCorruptException.at(segment.name, offset, "a record of length " + body);
         }

@@ -12,11 +12,8 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
 
     public JournalLimits {
         if (batchBytesMax < 256 || segmentBytes < 4L * batchBytesMax) {
-            throw new IllegalArgumentException(
-                    "a segment holds at least four batches, a batch at least 256 bytes: "
-                            + segmentBytes
-                            + ", "
-                            + batchBytesMax);
+            String rule = "a segment holds at least four batches, a batch at least 256 bytes: ";
+            throw new IllegalArgumentException(rule + segmentBytes + ", " + batchBytesMax);
         }
     }
 

@@ -107,9 +107,7 @@ final class Segments {
     }
 
     long bytes() {
-        long bytes = 0;
-        for (Segment segment : open) bytes += segment.bytes;
-        return bytes;
+        return open.stream().mapToLong(segment -> segment.bytes).sum();
     }
 
     void close() throws IOException {
