@@ -43,10 +43,8 @@ public record AddressSyntax(HostKind kind, String host, String portText) {
         if (colon < 0) return new AddressSyntax(HostKind.MISSING, "", "");
         String host = text.substring(0, colon);
         HostKind kind = kindOf(host);
-        return new AddressSyntax(
-                kind,
-                kind == HostKind.IPV6 ? withoutBrackets(host) : host,
-                text.substring(colon + 1));
+        String bare = kind == HostKind.IPV6 ? withoutBrackets(host) : host;
+        return new AddressSyntax(kind, bare, text.substring(colon + 1));
     }
 
     private static HostKind kindOf(String host) {

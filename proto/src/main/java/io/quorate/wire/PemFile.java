@@ -88,9 +88,8 @@ public record PemFile(Path path, String text) {
             if (!block.label().equals("CERTIFICATE")) continue;
             try {
                 var der = new ByteArrayInputStream(block.bytes());
-                all.add(
-                        (X509Certificate)
-                                CertificateFactory.getInstance("X.509").generateCertificate(der));
+                var factory = CertificateFactory.getInstance("X.509");
+                all.add((X509Certificate) factory.generateCertificate(der));
             } catch (CertificateException | IllegalArgumentException malformed) {
                 throw problem(
                         "certificate %d is malformed: %s"

@@ -42,13 +42,10 @@ final class PrivateKeys {
         }
         String mismatch = "the key does not fit the first certificate in " + certificate;
         try {
-            byte[] pkcs8 =
-                    block.label().equals("PRIVATE KEY")
-                            ? block.bytes()
-                            : pkcs8(block.bytes(), pair);
-            PrivateKey key =
-                    KeyFactory.getInstance(pair.getAlgorithm())
-                            .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            boolean isPkcs8 = block.label().equals("PRIVATE KEY");
+            byte[] pkcs8 = isPkcs8 ? block.bytes() : pkcs8(block.bytes(), pair);
+            var spec = new PKCS8EncodedKeySpec(pkcs8);
+            PrivateKey key = KeyFactory.getInstance(pair.getAlgorithm()).generatePrivate(spec);
             if (matches(key, pair)) return key;
         } catch (GeneralSecurityException | IllegalArgumentException cause) {
             throw file.problem(mismatch + ": it is no valid " + pair.getAlgorithm() + " key");
