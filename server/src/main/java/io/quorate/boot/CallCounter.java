@@ -23,10 +23,8 @@ final class CallCounter implements CallListener {
 
     CallCounter(NodeMetrics metrics) {
         this.metrics = metrics;
-        for (Refusal reason : Refusal.values())
-            refusals.put(reason, metrics.users().refusals(reason));
-        for (SignIn outcome : SignIn.values())
-            signIns.put(outcome, metrics.users().signIns(outcome));
+        for (Refusal reason : Refusal.values()) refusals.put(reason, metrics.refusals(reason));
+        for (SignIn outcome : SignIn.values()) signIns.put(outcome, metrics.signIns(outcome));
     }
 
     @Override

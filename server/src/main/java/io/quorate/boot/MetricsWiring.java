@@ -53,12 +53,11 @@ final class MetricsWiring {
     }
 
     static void watchUsers(NodeMetrics metrics, AccessControl access, Optional<AuditFile> audit) {
-        metrics.users()
-                .watch(access::areUsersOn, access.sync()::isTooStale, access.passwords()::hashes);
-        metrics.users()
-                .watchAudit(
-                        () -> audit.isPresent() && !audit.get().isWritable(),
-                        () -> audit.map(AuditFile::lost).orElse(0L));
+        metrics.watchUsers(
+                access::areUsersOn, access.sync()::isTooStale, access.passwords()::hashes);
+        metrics.watchAudit(
+                () -> audit.isPresent() && !audit.get().isWritable(),
+                () -> audit.map(AuditFile::lost).orElse(0L));
     }
 
     /** The free and total bytes are 0 if the file system does not report them. */

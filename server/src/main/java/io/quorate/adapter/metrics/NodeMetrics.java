@@ -45,7 +45,6 @@ public final class NodeMetrics implements AutoCloseable {
     private final DiskMetrics disk = new DiskMetrics(meters);
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
-    private final UserMetrics users = new UserMetrics(meters);
     private volatile Supplier<ReplicaStatus> status = NodeMetrics::nothingYet;
     private volatile Supplier<NodeSample> source = NodeMetrics::nothingYet;
     private volatile Optional<NodeSample> scraped = Optional.empty();
@@ -137,6 +136,44 @@ public final class NodeMetrics implements AutoCloseable {
                 isHigh);
     }
 
+    /** Registers the metrics of authentication. No label names a user. */
+    public void watchUsers(
+            BooleanSupplier areOn, BooleanSupplier areRightsTooStale, LongSupplier passwordHashes) {
+        meters.flag("quorate.auth.enabled", "1 while users are on", areOn);
+        meters.flag(
+                "quorate.auth.rights.too.stale",
+                "1 while this node refuses users, because group 1 has had no leader for too long",
+                () -> areOn.getAsBoolean() && areRightsTooStale.getAsBoolean());
+        meters.counter(
+                "quorate.auth.password.hashes",
+                "Passwords that were checked by their slow hash",
+                Tags.empty(),
+                passwordHashes::getAsLong);
+    }
+
+    public void watchAudit(BooleanSupplier isFailing, LongSupplier lostLines) {
+        meters.flag("quorate.audit.failing", "1 while the audit log cannot be written", isFailing);
+        meters.counter(
+                "quorate.audit.lines.lost",
+                "Lines that the audit log lacks",
+                Tags.empty(),
+                lostLines::getAsLong);
+    }
+
+    /** Registers the counter of refusals for one reason. Returns the action that increments it. */
+    public Runnable refusals(Enum<?> reason) {
+        String help = "Requests that were refused for their user's sake";
+        return meters.counter("quorate.auth.refusals", help, Meters.label("reason", reason))
+                ::increment;
+    }
+
+    /** Registers the sign-in counter for an outcome, and returns an action that increments it. */
+    public Runnable signIns(Enum<?> outcome) {
+        String help = "Attempts to sign in with a password";
+        return meters.counter("quorate.auth.sign.ins", help, Meters.label("outcome", outcome))
+                ::increment;
+    }
+
     /**
      * Connects the metrics to the running node. From then on they can be scraped.
      *
@@ -207,10 +244,6 @@ public final class NodeMetrics implements AutoCloseable {
 
     public CallMetrics calls() {
         return calls;
-    }
-
-    public UserMetrics users() {
-        return users;
     }
 
     /** All metrics at one moment, in the Prometheus text format, version 0.0.4. */
