@@ -48,7 +48,6 @@ final class HttpRouter {
     private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/readyz/any");
 
     private final HttpServer.Pages pages;
-    private final OriginPolicy hosts;
     private final ConsoleRoutes console;
     private final TlsMode tls;
     private final AccessCheck access;
@@ -57,8 +56,7 @@ final class HttpRouter {
         this.access = access;
         this.tls = tls;
         this.pages = pages;
-        this.hosts = new OriginPolicy(pages.names());
-        this.console = new ConsoleRoutes(pages.console(), hosts, access);
+        this.console = new ConsoleRoutes(pages.console(), new OriginPolicy(pages.names()), access);
     }
 
     /**
@@ -185,7 +183,7 @@ final class HttpRouter {
                 && !lacksTls(request)
                 && request.method().equals(HttpMethod.GET)
                 && request.path().equals(ConsoleRoutes.STREAM)
-                && hosts.mayRead(request.caller());
+                && console.hosts().mayRead(request.caller());
     }
 
     private static HttpReply malformed(DecoderResult decoded) {
