@@ -4,6 +4,7 @@ import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.adapter.http.Authority.Permission;
+import io.quorate.json.JsonText;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

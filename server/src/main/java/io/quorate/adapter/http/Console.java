@@ -31,8 +31,6 @@ public interface Console {
     /** A query about keys or keyspaces. Keys may be any bytes. */
     sealed interface Query {
 
-        ReadLevel level();
-
         record Keyspaces(ReadLevel level) implements Query {}
 
         /** Asks a keyspace for the first keys that begin with {@code prefix}. */

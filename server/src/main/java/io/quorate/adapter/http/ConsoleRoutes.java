@@ -18,6 +18,7 @@ import io.quorate.adapter.http.Console.Change;
 import io.quorate.adapter.http.Console.Outcome;
 import io.quorate.adapter.http.Console.Query;
 import io.quorate.adapter.http.HttpRouter.Request;
+import io.quorate.json.JsonText;
 import io.quorate.replica.api.ReplicaInput.ReadLevel;
 
 import java.io.IOException;
@@ -117,12 +118,8 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
     }
 
     private HttpReply session(String user) {
-        var json =
-                new JsonText()
-                        .object()
-                        .field("user", user)
-                        .field("writes", console.allowsChanges());
-        return HttpReply.json(OK, json.end().toString());
+        var json = new JsonText().object().field("user", user);
+        return reply(OK, json.field("writes", console.allowsChanges()));
     }
 
     private CompletionStage<HttpReply> data(

@@ -22,9 +22,7 @@ import io.quorate.wire.MemberHeader;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -133,45 +131,11 @@ public final class InternalClient implements AutoCloseable {
         return responses.stage();
     }
 
-    /** A member's description of its own state. */
-    public record Member(
-            String id,
-            String role,
-            String leader,
-            long term,
-            long revision,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            long firstIndex,
-            long journalBytes,
-            long storeBytes,
-            long journalSyncMicros,
-            String digest,
-            String version,
-            String buildCommit,
-            String phase,
-            int writeQuorum,
-            List<String> problems,
-            List<Peer> peers) {}
-
-    /**
-     * One member of the cluster, as reported by a member's status.
-     *
-     * @param clockMillis how far the described member's clock is ahead; NaN if that is unknown
-     */
-    public record Peer(
-            String id,
-            String clientAddress,
-            String standing,
-            boolean isConnected,
-            double clockMillis) {}
-
-    public CompletionStage<Member> status() {
+    public CompletionStage<MemberStatus> status() {
         return status(new Metadata());
     }
 
-    private CompletionStage<Member> status(Metadata headers) {
+    private CompletionStage<MemberStatus> status(Metadata headers) {
         return call(
                 ClusterGrpc.getStatusMethod(),
                 headers,
@@ -184,7 +148,7 @@ public final class InternalClient implements AutoCloseable {
      * The status of another member. While authentication is off, the member is asked at its client
      * port, where it answers even if its peers cannot reach it.
      */
-    public CompletionStage<Member> status(Peer member) {
+    public CompletionStage<MemberStatus> status(MemberStatus.Peer member) {
         if (secret.isPresent()) {
             var headers = new Metadata();
             headers.put(MemberHeader.KEY, member.id());
@@ -197,48 +161,15 @@ public final class InternalClient implements AutoCloseable {
         ManagedChannel channel = channels.to(member.clientAddress());
         // Reconnect now. gRPC's backoff for a member that was down can last two minutes.
         channel.resetConnectBackoff();
-        var responses = new ResponseCollector<StatusResponse, Member>(loop, InternalClient::member);
+        var responses = new ResponseCollector<>(loop, InternalClient::member);
         ClusterGrpc.newStub(channel)
                 .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .status(StatusRequest.getDefaultInstance(), responses);
         return responses.stage();
     }
 
-    private static Member member(List<StatusResponse> responses) {
-        StatusResponse status = responses.getFirst();
-        return new Member(
-                status.getHeader().getNode(),
-                word(status.getRole().name()),
-                status.getLeader(),
-                status.getHeader().getTerm(),
-                status.getHeader().getRevision(),
-                status.getCommitIndex(),
-                status.getAppliedIndex(),
-                status.getLastIndex(),
-                status.getFirstIndex(),
-                status.getJournalBytes(),
-                status.getStoreBytes(),
-                status.getJournalSyncUs(),
-                HexFormat.of().formatHex(status.getDigest().toByteArray()),
-                status.getVersion(),
-                status.getBuildCommit(),
-                word(status.getPhase().name().replace("MEMBERSHIP_", "")),
-                status.getWriteQuorum(),
-                status.getProblemsList(),
-                status.getMembersList().stream().map(InternalClient::peer).toList());
-    }
-
-    private static Peer peer(io.quorate.v1.Member of) {
-        return new Peer(
-                of.getId(),
-                of.getClientAddress(),
-                word(of.getStanding().name().replace("STANDING_", "")),
-                of.getConnected(),
-                of.hasClock() ? of.getClock().getOffsetMicros() / 1e3 : Double.NaN);
-    }
-
-    private static String word(String constant) {
-        return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
+    private static MemberStatus member(List<StatusResponse> responses) {
+        return new MemberStatus(responses.getFirst());
     }
 
     boolean isQuorum(String keyspace) {

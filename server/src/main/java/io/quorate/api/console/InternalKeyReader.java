@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.call.WireKeys;
 import io.quorate.core.Bytes;
-import io.quorate.replica.api.ReplicaInput;
+import io.quorate.json.JsonText;
+import io.quorate.replica.api.ReplicaInput.ReadLevel;
 import io.quorate.transport.Payloads;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KeyValue;
+import io.quorate.v1.Keyspace;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
@@ -18,12 +20,17 @@ import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
 
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** Reads keys at this node through the public API. Any thread may use it. */
+/** Reads keys through this node's public API, as JSON for the console. Any thread may use it. */
 public record InternalKeyReader(InternalClient client) {
 
     /** The most keys on one page of the console. */
@@ -35,69 +42,57 @@ public record InternalKeyReader(InternalClient client) {
     /** How many bytes of a value the console shows, so that reading a history stays cheap. */
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
+    /** How many versions of a key's history are shown. */
+    private static final int VERSIONS_MAX = 20;
+
+    /** The time limit for reading a key's history. The versions found by then are shown. */
+    private static final long HISTORY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     /**
      * One value of a key: the current one, an earlier version, or one of several concurrent values
      * (siblings). In a quorum keyspace, the revisions and the version are 0.
      *
-     * @param value the value's first bytes; empty if the request was for keys only
+     * @param key in base64
+     * @param value the value's first bytes, in base64; empty if the request was for keys only
      * @param valueBytes the size of the whole value
      */
-    public record Key(
-            Bytes key,
-            Bytes value,
+    private record Key(
+            String key,
+            String value,
             int valueBytes,
             long createRevision,
             long modRevision,
             long version) {}
 
-    /** The keys that were found, and the revision at which they were read. */
-    public record Found(List<Key> keys, boolean hasMore, long revision, String node) {}
+    /** The keys that were found, and the header that says at which revision they were read. */
+    private record Found(List<Key> keys, boolean hasMore, ResponseHeader header) {}
 
-    /** A keyspace, what it holds, and its limits; 0 for no limit. */
-    public record Keyspace(
-            String name,
-            long keys,
-            long bytes,
-            long keysMax,
-            long bytesMax,
-            long valueBytesMax,
-            long createdRevision) {}
-
-    /** All keyspaces, and the revision at which they were read. */
-    public record AllKeyspaces(
-            List<Keyspace> keyspaces, boolean hasMore, long revision, String node) {}
-
-    public CompletionStage<AllKeyspaces> keyspaces(ReplicaInput.ReadLevel level) {
+    /** The keyspaces, what they hold, and their limits; 0 for no limit. */
+    public CompletionStage<String> keyspaces(ReadLevel level) {
         var request = ListKeyspacesRequest.newBuilder().setContext(now("", level)).build();
-        return client.callIn(
-                "", KeyspacesGrpc.getListMethod(), request, all -> allKeyspaces(all.getFirst()));
+        return client.callIn("", KeyspacesGrpc.getListMethod(), request, List::getFirst)
+                .thenApply(InternalKeyReader::keyspacesJson);
     }
 
-    private static AllKeyspaces allKeyspaces(ListKeyspacesResponse response) {
-        return new AllKeyspaces(
-                response.getKeyspacesList().stream()
-                        .limit(KEYSPACES_MAX)
-                        .map(InternalKeyReader::keyspace)
-                        .toList(),
-                response.getKeyspacesCount() > KEYSPACES_MAX,
-                response.getHeader().getRevision(),
-                response.getHeader().getNode());
-    }
-
-    private static Keyspace keyspace(io.quorate.v1.Keyspace of) {
-        return new Keyspace(
-                of.getName(),
-                of.getKeys(),
-                of.getBytes(),
-                of.getLimits().getKeysMax(),
-                of.getLimits().getBytesMax(),
-                of.getLimits().getValueBytesMax(),
-                of.getCreatedRevision());
+    private static String keyspacesJson(ListKeyspacesResponse all) {
+        JsonText json = page(all.getHeader(), all.getKeyspacesCount() > KEYSPACES_MAX);
+        json.list("keyspaces");
+        for (Keyspace keyspace : all.getKeyspacesList().stream().limit(KEYSPACES_MAX).toList()) {
+            json.object()
+                    .field("name", keyspace.getName())
+                    .field("keys", keyspace.getKeys())
+                    .field("bytes", keyspace.getBytes())
+                    .field("keysMax", keyspace.getLimits().getKeysMax())
+                    .field("bytesMax", keyspace.getLimits().getBytesMax())
+                    .field("valueBytesMax", keyspace.getLimits().getValueBytesMax())
+                    .field("created", keyspace.getCreatedRevision())
+                    .end();
+        }
+        return json.endList().end().toString();
     }
 
     /** The first keys of a keyspace with this prefix, without their values. */
-    public CompletionStage<Found> keys(
-            String keyspace, Bytes prefix, ReplicaInput.ReadLevel level) {
+    public CompletionStage<String> keys(String keyspace, Bytes prefix, ReadLevel level) {
         var request =
                 RangeRequest.newBuilder()
                         .setContext(now(keyspace, level))
@@ -106,8 +101,8 @@ public record InternalKeyReader(InternalClient client) {
                         .setLimit(KEYS_MAX)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS)
                         .build();
-        return client.callIn(
-                keyspace, KvGrpc.getRangeMethod(), request, InternalKeyReader::ofPages);
+        return client.callIn(keyspace, KvGrpc.getRangeMethod(), request, InternalKeyReader::ofPages)
+                .thenApply(InternalKeyReader::keysJson);
     }
 
     /** Collects a range's keys. Skips duplicates, as a key is listed once per sibling value. */
@@ -115,28 +110,43 @@ public record InternalKeyReader(InternalClient client) {
         List<Key> keys = new ArrayList<>();
         for (RangeResponse page : pages)
             page.getKvsList().stream().map(InternalKeyReader::key).distinct().forEach(keys::add);
-        RangeResponse last = pages.getLast();
-        return new Found(
-                keys, last.getMore(), last.getHeader().getRevision(), last.getHeader().getNode());
+        return new Found(keys, pages.getLast().getMore(), pages.getLast().getHeader());
     }
 
-    public CompletionStage<Found> get(String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
-        return get(key, now(keyspace, level));
+    /** A key and its earlier versions, newest first, within the retained history. */
+    public CompletionStage<String> history(String keyspace, Bytes key, ReadLevel level) {
+        long endNanos = System.nanoTime() + HISTORY_NANOS_MAX;
+        return get(key, now(keyspace, level))
+                .thenCompose(now -> withEarlier(keyspace, key, now, endNanos))
+                .thenApply(InternalKeyReader::keysJson);
     }
 
-    public CompletionStage<Found> get(String keyspace, Bytes key, long revision) {
+    /** Adds the versions before those found, until a limit is reached or one cannot be read. */
+    private CompletionStage<Found> withEarlier(
+            String keyspace, Bytes key, Found found, long endNanos) {
+        List<Key> versions = found.keys();
+        boolean hasMore = !versions.isEmpty() && versions.getLast().version() > 1;
+        var end = CompletableFuture.completedStage(new Found(versions, hasMore, found.header()));
+        boolean isLate = System.nanoTime() - endNanos > 0;
+        if (!hasMore || versions.size() == VERSIONS_MAX || isLate) return end;
         var past = RequestContext.newBuilder().setLevel(ConsistencyLevel.AT_REVISION);
-        return get(key, past.setAtRevision(revision).setKeyspace(keyspace).build());
+        past.setKeyspace(keyspace).setAtRevision(versions.getLast().modRevision() - 1);
+        return get(key, past.build())
+                .handle((then, failure) -> failure == null ? then.keys() : List.<Key>of())
+                .thenCompose(
+                        then -> {
+                            if (then.isEmpty()) return end;
+                            var all = Stream.concat(versions.stream(), then.stream()).toList();
+                            var longer = new Found(all, true, found.header());
+                            return withEarlier(keyspace, key, longer, endNanos);
+                        });
     }
 
     private CompletionStage<Found> get(Bytes key, RequestContext context) {
         var request =
                 GetRequest.newBuilder().setContext(context).setKey(Payloads.toWire(key)).build();
-        return client.callIn(
-                context.getKeyspace(),
-                KvGrpc.getGetMethod(),
-                request,
-                all -> found(all.getFirst()));
+        return client.callIn(context.getKeyspace(), KvGrpc.getGetMethod(), request, List::getFirst)
+                .thenApply(InternalKeyReader::found);
     }
 
     private static Found found(GetResponse response) {
@@ -146,23 +156,45 @@ public record InternalKeyReader(InternalClient client) {
                         : response.getSiblingsList().stream()
                                 .map(value -> key(KeyValue.newBuilder().setValue(value).build()))
                                 .toList();
-        var header = response.getHeader();
-        return new Found(keys, false, header.getRevision(), header.getNode());
+        return new Found(keys, false, response.getHeader());
     }
 
     private static Key key(KeyValue kv) {
         ByteString value = kv.getValue();
         return new Key(
-                Payloads.fromWire(kv.getKey()),
-                Bytes.wrap(
-                        value.substring(0, Math.min(value.size(), VALUE_BYTES_MAX)).toByteArray()),
+                base64(kv.getKey()),
+                base64(value.substring(0, Math.min(value.size(), VALUE_BYTES_MAX))),
                 value.size(),
                 kv.getCreateRevision(),
                 kv.getModRevision(),
                 kv.getVersion());
     }
 
-    private static RequestContext now(String keyspace, ReplicaInput.ReadLevel level) {
+    private static String base64(ByteString bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+    }
+
+    private static String keysJson(Found found) {
+        JsonText json = page(found.header(), found.hasMore()).list("keys");
+        for (Key key : found.keys()) {
+            json.object()
+                    .field("key", key.key())
+                    .field("value", key.value())
+                    .field("bytes", key.valueBytes())
+                    .field("created", key.createRevision())
+                    .field("modified", key.modRevision())
+                    .field("version", key.version())
+                    .end();
+        }
+        return json.endList().end().toString();
+    }
+
+    private static JsonText page(ResponseHeader header, boolean hasMore) {
+        var json = new JsonText().object().field("revision", header.getRevision());
+        return json.field("node", header.getNode()).field("more", hasMore);
+    }
+
+    private static RequestContext now(String keyspace, ReadLevel level) {
         return RequestContext.newBuilder()
                 .setKeyspace(keyspace)
                 .setLevel(

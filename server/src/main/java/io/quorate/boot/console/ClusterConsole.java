@@ -1,7 +1,6 @@
 package io.quorate.boot.console;
 
 import io.quorate.adapter.http.Console;
-import io.quorate.adapter.http.JsonText;
 import io.quorate.adapter.http.Visitor;
 import io.quorate.adapter.metrics.LoadStats;
 import io.quorate.adapter.metrics.NodeMetrics;
@@ -9,22 +8,25 @@ import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.adapter.metrics.PeerMetrics;
 import io.quorate.adapter.tls.Port;
 import io.quorate.api.console.InternalClient;
-import io.quorate.api.console.InternalClient.Member;
-import io.quorate.api.console.InternalClient.Peer;
 import io.quorate.api.console.InternalKeyReader;
 import io.quorate.api.console.InternalKeyWriter;
+import io.quorate.api.console.MemberStatus;
+import io.quorate.api.console.MemberStatus.Peer;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.MemberLiveness;
+import io.quorate.json.JsonText;
+import io.quorate.replica.api.ReplicaInput.ReadLevel;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -33,11 +35,14 @@ import java.util.function.Supplier;
  */
 public final class ClusterConsole implements Console {
 
+    /** How many queries run at once. Each may hold a page of keys, and takes the replica's time. */
+    private static final int QUERIES_MAX = 8;
+
     private final KvdConfig config;
     private final NodeId self;
     private final String version = KvdVersion.current();
     private final InternalClient client;
-    private final KeyBrowser browser = new KeyBrowser();
+    private final Semaphore queries = new Semaphore(QUERIES_MAX);
 
     private final List<Port> plainTextPorts;
     private final NodeMetrics metrics;
@@ -60,12 +65,13 @@ public final class ClusterConsole implements Console {
     }
 
     /** One member's status, or why there is none, and how long the request took. */
-    private record StatusResponse(Peer peer, Optional<Member> status, String why, long nanos) {}
+    private record StatusResponse(
+            Peer peer, Optional<MemberStatus> status, String why, long nanos) {}
 
     @Override
     public CompletionStage<String> clusterState(Optional<Visitor> visitor) {
         InternalClient caller = clientOf(visitor);
-        return queryStatus(new Peer(self.name(), "", "", true, Double.NaN), caller.status())
+        return queryStatus(new Peer(self.name(), "", "", true), caller.status())
                 .thenCompose(own -> others(caller, own).thenApply(others -> json(own, others)));
     }
 
@@ -76,12 +82,11 @@ public final class ClusterConsole implements Console {
     private CompletionStage<List<StatusResponse>> others(
             InternalClient caller, StatusResponse own) {
         List<CompletableFuture<StatusResponse>> responses = new ArrayList<>();
-        for (Peer peer : own.status().map(Member::peers).orElse(List.of())) {
+        for (Peer peer : own.status().map(MemberStatus::peers).orElse(List.of())) {
             if (peer.id().equals(self.name())) continue;
             if (peer.clientAddress().isEmpty()) {
-                var unknown =
-                        new StatusResponse(
-                                peer, Optional.empty(), "this node has not heard from it yet", 0);
+                String why = "this node has not heard from it yet";
+                var unknown = new StatusResponse(peer, Optional.empty(), why, 0);
                 responses.add(CompletableFuture.completedFuture(unknown));
             } else {
                 responses.add(queryStatus(peer, caller.status(peer)).toCompletableFuture());
@@ -93,7 +98,7 @@ public final class ClusterConsole implements Console {
 
     /** Awaits a member's status. Ignores a response from another member that took its address. */
     private static CompletionStage<StatusResponse> queryStatus(
-            Peer peer, CompletionStage<Member> status) {
+            Peer peer, CompletionStage<MemberStatus> status) {
         long startNanos = System.nanoTime();
         return status.handle(
                 (said, failure) -> {
@@ -161,7 +166,7 @@ public final class ClusterConsole implements Console {
                 .field("liveness", NodeStatsJson.word(liveness))
                 .field("connected", responses.peer().isConnected())
                 .field("up", responses.status().isPresent());
-        responses.status().ifPresent(status -> status(json, status));
+        responses.status().ifPresent(status -> status.write(json));
         PeerMetrics.Lag lag = metrics.peers().lag(new NodeId(responses.peer().id()));
         json.field("lagSeconds", lag.seconds())
                 .field("lagBytes", lag.bytes())
@@ -170,35 +175,22 @@ public final class ClusterConsole implements Console {
                 .end();
     }
 
-    private static void status(JsonText json, Member status) {
-        status.peers().stream()
-                .filter(peer -> peer.id().equals(status.id()))
-                .forEach(own -> json.field("clockMillis", own.clockMillis()));
-        json.field("role", status.role())
-                .field("leader", status.leader())
-                .field("term", status.term())
-                .field("revision", status.revision())
-                .field("commit", status.commitIndex())
-                .field("applied", status.appliedIndex())
-                .field("last", status.lastIndex())
-                .field("first", status.firstIndex())
-                .field("journalBytes", status.journalBytes())
-                .field("storeBytes", status.storeBytes())
-                .field("syncMicros", status.journalSyncMicros())
-                .field("digest", status.digest())
-                .field("phase", status.phase())
-                .field("writeQuorum", status.writeQuorum())
-                .field("version", status.version())
-                .field("buildCommit", status.buildCommit())
-                .list("problems");
-        status.problems().forEach(json::element);
-        json.endList();
-    }
-
     @Override
     public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
-        return ConsoleAuthority.withDenials(
-                browser.query(new InternalKeyReader(clientOf(visitor)), question));
+        if (!queries.tryAcquire()) {
+            String why = "too many requests to look at keys: try again in a moment";
+            return CompletableFuture.failedStage(new IllegalStateException(why));
+        }
+        var keys = new InternalKeyReader(clientOf(visitor));
+        CompletionStage<String> json =
+                switch (question) {
+                    case Query.Keyspaces(ReadLevel level) -> keys.keyspaces(level);
+                    case Query.Keys(String keyspace, byte[] prefix, ReadLevel level) ->
+                            keys.keys(keyspace, Bytes.wrap(prefix), level);
+                    case Query.History(String keyspace, byte[] key, ReadLevel level) ->
+                            keys.history(keyspace, Bytes.wrap(key), level);
+                };
+        return ConsoleAuthority.withDenials(json.whenComplete((_, _) -> queries.release()));
     }
 
     @Override

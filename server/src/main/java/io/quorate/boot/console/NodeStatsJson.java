@@ -1,6 +1,5 @@
 package io.quorate.boot.console;
 
-import io.quorate.adapter.http.JsonText;
 import io.quorate.adapter.metrics.GroupSample;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.adapter.metrics.RingSample;
@@ -11,6 +10,7 @@ import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RingStatus.Count;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
+import io.quorate.json.JsonText;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStatus;
 

@@ -1,6 +1,6 @@
 package io.quorate.boot.console;
 
-import io.quorate.adapter.http.JsonText;
+import io.quorate.json.JsonText;
 
 import java.util.ArrayDeque;
 import java.util.Locale;

@@ -2,7 +2,6 @@ package io.quorate.boot.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.adapter.http.JsonText;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.boot.log.NodeEvents;
@@ -11,6 +10,7 @@ import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
+import io.quorate.json.JsonText;
 import io.quorate.replica.digest.DigestEvent;
 
 import org.junit.jupiter.api.AfterEach;

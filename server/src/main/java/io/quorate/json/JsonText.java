@@ -1,4 +1,4 @@
-package io.quorate.adapter.http;
+package io.quorate.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;

@@ -1,4 +1,4 @@
-package io.quorate.adapter.http;
+package io.quorate.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
