@@ -14,6 +14,7 @@ import io.quorate.v1.DisableAuthRequest;
 import io.quorate.v1.EnableAuthRequest;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.SignInRequest;
+import io.quorate.v1.SignInResponse;
 
 import java.util.Comparator;
 import java.util.List;
@@ -80,21 +81,15 @@ final class AuthSwitch {
                             if (isOpen(call)) throw EtcdError.AUTH_OFF.exception();
                             return call.ask(AuthGrpc.getSignInMethod(), signIn);
                         })
-                .thenApply(
-                        done ->
-                                response.setHeader(call.header())
-                                        .setToken(done.getToken())
-                                        .build());
+                .thenApply(SignInResponse::getToken)
+                .thenApply(token -> response.setHeader(call.header()).setToken(token).build());
     }
 
     static CompletableFuture<Etcd.AuthStatusResponse> status(EtcdCall call) {
+        var response = Etcd.AuthStatusResponse.newBuilder();
         return call.ask(AuthGrpc.getStatusMethod(), AuthStatusRequest.getDefaultInstance())
-                .thenApply(
-                        status ->
-                                Etcd.AuthStatusResponse.newBuilder()
-                                        .setHeader(call.header())
-                                        .setEnabled(status.getEnabled() && !isOpen(call))
-                                        .build());
+                .thenApply(status -> status.getEnabled() && !isOpen(call))
+                .thenApply(isOn -> response.setHeader(call.header()).setEnabled(isOn).build());
     }
 
     /** Serves etcd's AuthEnable: revokes all roles of user "anonymous", so callers must sign in. */

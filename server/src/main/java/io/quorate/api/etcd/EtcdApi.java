@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import com.google.protobuf.Message;
 
+import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -53,7 +54,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -386,7 +386,11 @@ public final class EtcdApi {
     }
 
     private EtcdCall newCall(ServerCall<?, ?> client, Metadata headers) {
-        return new EtcdCall(node.orElseThrow(), client, headers);
+        return new EtcdCall(
+                node.orElseThrow(),
+                client.getAttributes(),
+                authorization(headers),
+                Context.current());
     }
 
     /** Wraps a stream's listener, so that the call ends with the stream. */
@@ -414,24 +418,6 @@ public final class EtcdApi {
         return stream;
     }
 
-    /** Passes a successful result to {@code then}, or ends the call with the failure. */
-    static <T> void whenDone(
-            EtcdCall call,
-            CompletableFuture<T> result,
-            StreamObserver<?> responses,
-            Consumer<T> then) {
-        var _ =
-                result.thenAccept(
-                                its -> {
-                                    if (!call.hasEnded()) then.accept(its);
-                                })
-                        .exceptionally(
-                                why -> {
-                                    fail(call, responses, status(why));
-                                    return null;
-                                });
-    }
-
     /** The gRPC error for a failure. An unexpected one is logged, and becomes INTERNAL. */
     static StatusRuntimeException status(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -440,12 +426,5 @@ public final class EtcdApi {
         return Status.INTERNAL
                 .withDescription("the call has failed; see the member's log")
                 .asRuntimeException();
-    }
-
-    /** Ends a stream with an error. */
-    static void fail(EtcdCall call, StreamObserver<?> responses, StatusRuntimeException why) {
-        if (call.hasEnded()) return;
-        call.end();
-        Responses.fail(responses, why);
     }
 }

@@ -141,18 +141,17 @@ final class EtcdAuth {
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
-        if (request.getRole().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call)) {
+        String role = request.getRole();
+        if (role.equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call)) {
             CompletableFuture<Etcd.HeaderResponse> revoked = unchanged(call);
             for (User user : AuthSwitch.accounts(call).users().values()) {
-                if (!user.caller().isAnonymous() && user.roles().contains(request.getRole()))
-                    revoked =
-                            revoked.thenCompose(
-                                    _ -> revokeRole(call, user.name(), request.getRole()));
+                if (!user.caller().isAnonymous() && user.roles().contains(role))
+                    revoked = revoked.thenCompose(_ -> revokeRole(call, user.name(), role));
             }
             return revoked;
         }
-        var role = RoleRequest.newBuilder().setName(request.getRole()).build();
-        return change(call, RolesGrpc.getDeleteMethod(), role, EtcdError.ROLE_NOT_FOUND);
+        var delete = RoleRequest.newBuilder().setName(role).build();
+        return change(call, RolesGrpc.getDeleteMethod(), delete, EtcdError.ROLE_NOT_FOUND);
     }
 
     static CompletableFuture<Etcd.PermissionsResponse> getRole(

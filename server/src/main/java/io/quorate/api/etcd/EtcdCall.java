@@ -9,9 +9,10 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
 import io.quorate.api.Dispatcher;
 import io.quorate.api.LocalCall;
 import io.quorate.api.MethodSpec;
@@ -26,6 +27,7 @@ import io.quorate.etcd.Etcd;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.RemoteEnd;
+import io.quorate.transport.Responses;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CampaignRequest;
@@ -90,10 +92,6 @@ final class EtcdCall {
 
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
-
-    EtcdCall(EtcdNode node, ServerCall<?, ?> call, Metadata headers) {
-        this(node, call.getAttributes(), authorization(headers), Context.current());
-    }
 
     EtcdCall(
             EtcdNode node, Attributes connection, Optional<String> authorization, Context context) {
@@ -169,6 +167,27 @@ final class EtcdCall {
             inner.cancel();
             inner.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
         }
+    }
+
+    /** Ends this call, and its stream with an error. */
+    void fail(StreamObserver<?> responses, StatusRuntimeException why) {
+        if (hasEnded) return;
+        end();
+        Responses.fail(responses, why);
+    }
+
+    /** Runs {@code then} once a step has succeeded, or ends the stream with the step's failure. */
+    void whenDone(CompletableFuture<?> step, StreamObserver<?> responses, Runnable then) {
+        Runnable unlessEnded =
+                () -> {
+                    if (!hasEnded) then.run();
+                };
+        var _ =
+                step.thenRun(unlessEnded)
+                        .whenComplete(
+                                (_, why) -> {
+                                    if (why != null) fail(responses, EtcdApi.status(why));
+                                });
     }
 
     /** Counts a unary response toward the user's memory limit until it is read, and returns it. */
@@ -292,12 +311,8 @@ final class EtcdCall {
 
         CompletableFuture<A> next() {
             current = Optional.of(innerCall(method, UnaryOperator.identity(), this));
-            timer =
-                    timeoutMillis()
-                            .map(
-                                    millis ->
-                                            node.loop()
-                                                    .schedule(this::timeOut, millis, MILLISECONDS));
+            EventLoop loop = node.loop();
+            timer = timeoutMillis().map(after -> loop.schedule(this::timeOut, after, MILLISECONDS));
             current.get().start(request);
             return result;
         }
@@ -356,18 +371,16 @@ final class EtcdCall {
             }
             ErrorDetail detail = GrpcErrors.detailOf(failure.get());
             boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
-            if (last.isEmpty() && mayPass(detail) && node.first().isExcluded().getAsBoolean()) {
+            boolean isTransient = last.isEmpty() && mayPass(detail);
+            if (isTransient && node.first().isExcluded().getAsBoolean()) {
                 result.completeExceptionally(EtcdAvailability.turnedAway());
-                return;
-            }
-            if (last.isPresent() || !hasTime || !mayPass(detail)) {
+            } else if (isTransient && hasTime) {
+                meter.holdAtLeast(request.getSerializedSize());
+                long pauseMillis = Math.max(RETRY_MILLIS, detail.getRetryAfterMs());
+                var _ = pause(pauseMillis).thenCompose(_ -> next());
+            } else {
                 result.completeExceptionally(failure.get());
-                return;
             }
-            meter.holdAtLeast(request.getSerializedSize());
-            var _ =
-                    pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs()))
-                            .thenCompose(_ -> next());
         }
 
         /**

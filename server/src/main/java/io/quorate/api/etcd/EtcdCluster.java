@@ -171,10 +171,8 @@ final class EtcdCluster {
                     page.getKvsList().forEach(kv -> checksum.update(kv.toByteArray()));
                     return true;
                 };
-        return call.read(
-                        KvGrpc.getRangeMethod(),
-                        RangeRequest.newBuilder().setContext(RangeQuery.at(revision)).build(),
-                        add)
+        var all = RangeRequest.newBuilder().setContext(RangeQuery.at(revision)).build();
+        return call.read(KvGrpc.getRangeMethod(), all, add)
                 .thenApply(
                         _ -> {
                             long compacted = call.node().first().state().compactedRevision();

@@ -69,14 +69,13 @@ final class EtcdLeases {
                         .setLease(request.getID())
                         .setTtlMs(TimeUnit.SECONDS.toMillis(ttl))
                         .build();
+        var response = Etcd.LeaseGrantResponse.newBuilder().setTTL(ttl);
         return call.ask(LeasesGrpc.getGrantMethod(), grant)
                 .thenApply(
-                        granted ->
-                                Etcd.LeaseGrantResponse.newBuilder()
-                                        .setHeader(call.header(granted.getHeader()))
-                                        .setID(granted.getLease())
-                                        .setTTL(ttl)
-                                        .build());
+                        granted -> {
+                            response.setID(granted.getLease());
+                            return response.setHeader(call.header(granted.getHeader())).build();
+                        });
     }
 
     /** Makes a lease call, and reports an invalid lease id as an unknown lease, as etcd does. */
@@ -102,14 +101,12 @@ final class EtcdLeases {
         var renewed =
                 ask(call, LeasesGrpc.getKeepOnceMethod(), keep)
                         .thenApply(
-                                kept ->
-                                        response.setHeader(call.header(kept.getHeader()))
-                                                .setTTL(seconds(kept.getTtlMs())));
-        return EtcdErrors.recover(
-                        renewed,
-                        ErrorReason.LEASE_NOT_FOUND,
-                        () -> response.setHeader(call.header()))
-                .thenApply(_ -> response.build());
+                                kept -> {
+                                    response.setTTL(seconds(kept.getTtlMs()));
+                                    return call.header(kept.getHeader());
+                                });
+        return EtcdErrors.recover(renewed, ErrorReason.LEASE_NOT_FOUND, call::header)
+                .thenApply(header -> response.setHeader(header).build());
     }
 
     private static long seconds(long millis) {

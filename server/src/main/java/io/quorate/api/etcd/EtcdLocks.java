@@ -2,6 +2,8 @@ package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -108,19 +110,18 @@ final class EtcdLocks {
                             .thenApply(its -> Place.of(its, lease));
                 };
         return acquire(call, request.getLease(), attempt)
-                .thenApply(
-                        place -> {
-                            var leader =
-                                    EtcdElection.LeaderKey.newBuilder()
-                                            .setName(request.getName())
-                                            .setKey(place.fence().getKey())
-                                            .setRev(place.fence().getCreateRevision())
-                                            .setLease(place.lease());
-                            return EtcdElection.CampaignResponse.newBuilder()
-                                    .setHeader(call.header(place.header()))
-                                    .setLeader(leader)
-                                    .build();
-                        });
+                .thenApply(place -> elected(call, request.getName(), place));
+    }
+
+    private static EtcdElection.CampaignResponse elected(
+            EtcdCall call, ByteString name, Place place) {
+        var response = EtcdElection.CampaignResponse.newBuilder();
+        response.getLeaderBuilder()
+                .setName(name)
+                .setKey(place.fence().getKey())
+                .setRev(place.fence().getCreateRevision())
+                .setLease(place.lease());
+        return response.setHeader(call.header(place.header())).build();
     }
 
     /**
@@ -255,27 +256,25 @@ final class EtcdLocks {
             EtcdCall call,
             EtcdElection.LeaderRequest request,
             ServerCallStreamObserver<EtcdElection.LeaderResponse> responses) {
+        var relay =
+                new LocalCall.Caller<LeaderResponse>() {
+                    @Override
+                    public void received(LeaderResponse found) {
+                        toEtcd(call, found).ifPresent(responses::onNext);
+                    }
+
+                    @Override
+                    public void ended(Optional<StatusRuntimeException> failure) {
+                        call.fail(responses, failure.orElseGet(EtcdError.NO_LEADER::exception));
+                    }
+
+                    @Override
+                    public boolean isReady() {
+                        return responses.isReady();
+                    }
+                };
         var observer =
-                call.innerCall(
-                        ElectionsGrpc.getObserveMethod(),
-                        UnaryOperator.identity(),
-                        new LocalCall.Caller<>() {
-                            @Override
-                            public void received(LeaderResponse found) {
-                                toEtcd(call, found).ifPresent(responses::onNext);
-                            }
-
-                            @Override
-                            public void ended(Optional<StatusRuntimeException> failure) {
-                                var why = failure.orElseGet(EtcdError.NO_LEADER::exception);
-                                EtcdApi.fail(call, responses, why);
-                            }
-
-                            @Override
-                            public boolean isReady() {
-                                return responses.isReady();
-                            }
-                        });
+                call.innerCall(ElectionsGrpc.getObserveMethod(), UnaryOperator.identity(), relay);
         responses.setOnReadyHandler(observer::ready);
         observer.start(LeaderRequest.newBuilder().setName(request.getName()).build());
     }

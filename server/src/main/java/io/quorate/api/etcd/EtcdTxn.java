@@ -73,10 +73,8 @@ final class EtcdTxn {
             case TxnStep.Read read when read.query().keys().isEmpty() ->
                     completedFuture(known(read, Etcd.RangeResponse.getDefaultInstance()));
             case TxnStep.Delete delete when delete.keys().isEmpty() -> {
-                var nothing =
-                        Etcd.ResponseOp.newBuilder()
-                                .setResponseDeleteRange(
-                                        Etcd.DeleteRangeResponse.getDefaultInstance());
+                var none = Etcd.DeleteRangeResponse.getDefaultInstance();
+                var nothing = Etcd.ResponseOp.newBuilder().setResponseDeleteRange(none);
                 yield completedFuture(new TxnStep.Known(delete.origin(), nothing.build()));
             }
             default -> completedFuture(step);
@@ -144,11 +142,8 @@ final class EtcdTxn {
 
     private CompletableFuture<Etcd.TxnResponse> commit(TxnStep.Branch steps, long startNanos) {
         var guard = Etcd.RequestOp.newBuilder().build();
-        var plan =
-                new TxnPlan(
-                        unchanged.isEmpty()
-                                ? steps
-                                : new TxnStep.Branch(guard, unchanged, List.of(steps), List.of()));
+        var guarded = new TxnStep.Branch(guard, unchanged, List.of(steps), List.of());
+        var plan = new TxnPlan(unchanged.isEmpty() ? steps : guarded);
         var txn = TxnRequest.newBuilder().setTxn(plan.toQuorate()).build();
         return call.ask(KvGrpc.getTxnMethod(), txn)
                 .thenCompose(

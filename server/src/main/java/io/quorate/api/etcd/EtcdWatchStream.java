@@ -95,7 +95,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (request.hasCreateRequest()) {
             isBusy = true;
             Etcd.WatchCreateRequest create = bounded(request.getCreateRequest());
-            EtcdApi.whenDone(call, call.isAdmitted(), responses, _ -> create(create));
+            call.whenDone(call.isAdmitted(), responses, () -> create(create));
         } else if (request.hasCancelRequest()) {
             cancel(request.getCancelRequest().getWatchId());
         } else if (request.hasProgressRequest() && !watches.isEmpty()) {
@@ -279,7 +279,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     void fail(StatusRuntimeException why) {
-        EtcdApi.fail(call, responses, why);
+        call.fail(responses, why);
     }
 
     @Override

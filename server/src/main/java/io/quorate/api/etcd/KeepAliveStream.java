@@ -50,7 +50,7 @@ final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest
     public void onNext(Etcd.LeaseKeepAliveRequest request) {
         isRequested = false;
         inFlight.add(EtcdLeases.keepAlive(call, request));
-        EtcdApi.whenDone(call, inFlight.getLast(), responses, _ -> next());
+        call.whenDone(inFlight.getLast(), responses, this::next);
         next();
     }
 

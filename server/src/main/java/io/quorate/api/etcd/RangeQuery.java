@@ -1,5 +1,7 @@
 package io.quorate.api.etcd;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.ConsistencyLevel;
@@ -88,16 +90,12 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
     /** Translates the etcd range request into the Quorate read that fetches its keys. */
     TxnRead.Builder read() {
-        return count().setContent(
-                        request.getKeysOnly()
-                                ? RangeContent.RANGE_CONTENT_KEYS
-                                : RangeContent.RANGE_CONTENT_UNSPECIFIED)
-                .setLimit(Math.max(0, request.getLimit()))
+        var read = count().clearContent();
+        if (request.getKeysOnly()) read.setContent(RangeContent.RANGE_CONTENT_KEYS);
+        if (request.getSortOrder() == Etcd.RangeRequest.SortOrder.DESCEND)
+            read.setOrder(RangeOrder.RANGE_ORDER_DESCENDING);
+        return read.setLimit(Math.max(0, request.getLimit()))
                 .setSortValue(request.getSortTargetValue())
-                .setOrder(
-                        request.getSortOrder() == Etcd.RangeRequest.SortOrder.DESCEND
-                                ? RangeOrder.RANGE_ORDER_DESCENDING
-                                : RangeOrder.RANGE_ORDER_ASCENDING)
                 .setMinModRevision(Math.max(0, request.getMinModRevision()))
                 .setMaxModRevision(request.getMaxModRevision())
                 .setMinCreateRevision(Math.max(0, request.getMinCreateRevision()))
@@ -112,13 +110,11 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
     /** Converts a transaction's read into a standalone range request. */
     static RangeRequest alone(TxnRead.Builder read, RequestContext context) {
+        ByteString key = read.getKey();
         return RangeRequest.newBuilder()
                 .setContext(context)
-                .setStart(read.hasKey() ? read.getKey() : read.getRange().getStart())
-                .setEnd(
-                        read.hasKey()
-                                ? read.getKey().concat(EtcdKeys.ZERO)
-                                : read.getRange().getEnd())
+                .setStart(read.hasKey() ? key : read.getRange().getStart())
+                .setEnd(read.hasKey() ? key.concat(EtcdKeys.ZERO) : read.getRange().getEnd())
                 .setLimit(read.getLimit())
                 .setContent(read.getContent())
                 .setSort(read.getSort())

@@ -30,10 +30,8 @@ final class TxnParser {
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();
-        int longest =
-                Math.max(
-                        txn.getCompareCount(),
-                        Math.max(txn.getSuccessCount(), txn.getFailureCount()));
+        int operations = Math.max(txn.getSuccessCount(), txn.getFailureCount());
+        int longest = Math.max(txn.getCompareCount(), operations);
         left -= txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount();
         if (longest > listMax || left < 0) throw EtcdError.TOO_MANY_OPERATIONS.exception();
         for (Etcd.Compare compare : txn.getCompareList()) {

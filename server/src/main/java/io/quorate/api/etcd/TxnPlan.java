@@ -12,7 +12,6 @@ import io.quorate.v1.TxnDelete;
 import io.quorate.v1.TxnDeleteResult;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnOperationResult;
-import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnPutResult;
 import io.quorate.v1.TxnRead;
 import io.quorate.v1.TxnReadResult;
@@ -122,23 +121,21 @@ final class TxnPlan {
     private static List<TxnOperation.Builder> operations(TxnStep step, int depth) {
         var operation = TxnOperation.newBuilder();
         return switch (step) {
-            case TxnStep.Put(var _, Etcd.PutRequest put) ->
-                    List.of(
-                            operation.setPut(
-                                    TxnPut.newBuilder()
-                                            .setKey(put.getKey())
-                                            .setValue(put.getValue())
-                                            .setLease(put.getLease())
-                                            .setReturnPrevious(put.getPrevKv())));
+            case TxnStep.Put(var _, Etcd.PutRequest put) -> {
+                operation
+                        .getPutBuilder()
+                        .setKey(put.getKey())
+                        .setValue(put.getValue())
+                        .setLease(put.getLease())
+                        .setReturnPrevious(put.getPrevKv());
+                yield List.of(operation);
+            }
             case TxnStep.Delete(Etcd.RequestOp origin, EtcdKeys keys) -> {
-                var delete =
-                        TxnDelete.newBuilder()
-                                .setReturnPrevious(origin.getRequestDeleteRange().getPrevKv());
-                yield List.of(
-                        operation.setDelete(
-                                keys.isOne()
-                                        ? delete.setKey(keys.start())
-                                        : delete.setRange(keys.range())));
+                var delete = TxnDelete.newBuilder();
+                if (keys.isOne()) delete.setKey(keys.start());
+                else delete.setRange(keys.range());
+                delete.setReturnPrevious(origin.getRequestDeleteRange().getPrevKv());
+                yield List.of(operation.setDelete(delete));
             }
             case TxnStep.Read(var _, RangeQuery query) ->
                     reads(query).stream()
@@ -166,16 +163,14 @@ final class TxnPlan {
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);
-        var own =
-                Compare.newBuilder()
-                        .setRelation(
-                                switch (compare.getResult()) {
-                                    case EQUAL -> Relation.EQUAL;
-                                    case GREATER -> Relation.GREATER;
-                                    case LESS -> Relation.LESS;
-                                    case NOT_EQUAL -> Relation.NOT_EQUAL;
-                                    case UNRECOGNIZED -> throw unknownCompare();
-                                });
+        var own = Compare.newBuilder();
+        switch (compare.getResult()) {
+            case EQUAL -> own.setRelation(Relation.EQUAL);
+            case GREATER -> own.setRelation(Relation.GREATER);
+            case LESS -> own.setRelation(Relation.LESS);
+            case NOT_EQUAL -> own.setRelation(Relation.NOT_EQUAL);
+            case UNRECOGNIZED -> throw unknownCompare();
+        }
         switch (compare.getTarget()) {
             case VERSION -> own.setVersion(compare.getVersion());
             case CREATE -> own.setCreateRevision(compare.getCreateRevision());
@@ -219,12 +214,11 @@ final class TxnPlan {
     }
 
     private static boolean hasChanged(TxnResult result) {
-        return result.getResultsList().stream()
-                .anyMatch(
-                        its ->
-                                its.hasPut()
-                                        || its.getDelete().getDeleted() > 0
-                                        || (its.hasTxn() && hasChanged(its.getTxn())));
+        for (TxnOperationResult its : result.getResultsList()) {
+            if (its.hasPut() || its.getDelete().getDeleted() > 0) return true;
+            if (its.hasTxn() && hasChanged(its.getTxn())) return true;
+        }
+        return false;
     }
 
     /**
@@ -243,10 +237,8 @@ final class TxnPlan {
                 case TxnStep.Put put -> {
                     TxnPutResult done = own.next().getPut();
                     revision = made;
-                    response.getResponsePutBuilder();
-                    if (done.hasPrevious())
-                        response.getResponsePutBuilder()
-                                .setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
+                    var its = response.getResponsePutBuilder();
+                    if (done.hasPrevious()) its.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
                     add(put.origin(), response);
                 }
                 case TxnStep.Delete delete -> {
@@ -296,12 +288,9 @@ final class TxnPlan {
         Etcd.TxnRequest request = txn.getRequestTxn();
         for (Etcd.RequestOp operation :
                 response.getSucceeded() ? request.getSuccessList() : request.getFailureList()) {
-            response.addResponses(
-                    operation.hasRequestTxn()
-                            ? Etcd.ResponseOp.newBuilder()
-                                    .setResponseTxn(response(operation))
-                                    .build()
-                            : results.get(operation));
+            if (operation.hasRequestTxn())
+                response.addResponsesBuilder().setResponseTxn(response(operation));
+            else response.addResponses(results.get(operation));
         }
         return response;
     }

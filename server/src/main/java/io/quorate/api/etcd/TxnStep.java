@@ -42,12 +42,9 @@ sealed interface TxnStep {
 
     /** This step, and all in its branches. */
     default Stream<TxnStep> all() {
-        return this instanceof Branch branch
-                ? Stream.concat(
-                        Stream.of(this),
-                        Stream.concat(branch.success().stream(), branch.failure().stream())
-                                .flatMap(TxnStep::all))
-                : Stream.of(this);
+        if (!(this instanceof Branch branch)) return Stream.of(this);
+        var inner = Stream.concat(branch.success().stream(), branch.failure().stream());
+        return Stream.concat(Stream.of(this), inner.flatMap(TxnStep::all));
     }
 
     /** The keys that this step itself changes. */
