@@ -67,11 +67,9 @@ final class KvRequests {
         void readPast(ViewReads reads, FailureCallback caller, Consumer<GetResponse> then) {
             ViewReads.ViewReader reader =
                     (header, view, keyspace) -> {
+                        long at = header.getRevision();
                         Function<KeyValueView, GetResponse> query =
-                                past ->
-                                        response(
-                                                header,
-                                                past.getAt(keyspace, key, header.getRevision()));
+                                past -> response(header, past.getAt(keyspace, key, at));
                         reads.onPool(view, caller, query, then);
                     };
             reads.begin(level, keyspace(), guard, caller, reader);
@@ -105,7 +103,7 @@ final class KvRequests {
                         Payloads.fromWire(request.getValue()),
                         request.getLease(),
                         Requests.nanos(request.getTtlMs()),
-                        TxnRequests.previous(request.getReturnPrevious()));
+                        Previous.of(request.getReturnPrevious()));
         return write(
                 command,
                 context,
@@ -125,7 +123,7 @@ final class KvRequests {
                         : new Keys.One(keyspace, Requests.bytes(request.getKey()));
         ClientWrite<DeleteResponse> write =
                 write(
-                        new Command.Delete(keys, TxnRequests.previous(request.getReturnPrevious())),
+                        new Command.Delete(keys, Previous.of(request.getReturnPrevious())),
                         context,
                         Outcome.Deleted.class::isInstance,
                         (outcome, position) -> writeResponses.delete(outcome, position, session));

@@ -13,7 +13,6 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Selection;
-import io.quorate.core.state.mvcc.KeyPage;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -223,7 +222,7 @@ final class RangePager {
     }
 
     private void sendPage(Source from, RangeCursor cursor) {
-        KeyPage page = cursor.next(left, PAGE_BYTES);
+        RangeCursor.Page page = cursor.next(left, PAGE_BYTES);
         lastPageNanos = System.nanoTime();
         left -= page.versions().size();
         if (!isSorted() && !page.versions().isEmpty()) {

@@ -52,16 +52,14 @@ record TxnRequests(int keyspace) {
     private List<Operation> operations(List<TxnOperation> operations, int depth) {
         List<Operation> all = new ArrayList<>(operations.size());
         for (TxnOperation operation : operations) {
-            all.add(
-                    switch (operation.getOperationCase()) {
-                        case PUT -> put(operation.getPut());
-                        case DELETE -> delete(operation.getDelete());
-                        case READ -> read(operation.getRead());
-                        case TXN -> txn(operation.getTxn(), depth + 1);
-                        case OPERATION_NOT_SET ->
-                                throw GrpcErrors.invalid(
-                                        "an operation of the transaction is empty");
-                    });
+            switch (operation.getOperationCase()) {
+                case PUT -> all.add(put(operation.getPut()));
+                case DELETE -> all.add(delete(operation.getDelete()));
+                case READ -> all.add(read(operation.getRead()));
+                case TXN -> all.add(txn(operation.getTxn(), depth + 1));
+                case OPERATION_NOT_SET ->
+                        throw GrpcErrors.invalid("an operation of the transaction is empty");
+            }
         }
         return all;
     }
@@ -73,7 +71,7 @@ record TxnRequests(int keyspace) {
                 Payloads.fromWire(put.getValue()),
                 put.getLease(),
                 Requests.nanos(put.getTtlMs()),
-                previous(put.getReturnPrevious()));
+                Previous.of(put.getReturnPrevious()));
     }
 
     private Command.Delete delete(TxnDelete delete) {
@@ -83,7 +81,7 @@ record TxnRequests(int keyspace) {
                     case RANGE -> Requests.range(keyspace, delete.getRange());
                     case KEYS_NOT_SET -> throw namesNoKey("delete");
                 };
-        return new Command.Delete(keys, previous(delete.getReturnPrevious()));
+        return new Command.Delete(keys, Previous.of(delete.getReturnPrevious()));
     }
 
     private Query read(TxnRead read) {
@@ -152,10 +150,6 @@ record TxnRequests(int keyspace) {
 
     private Keys.One one(ByteString key) {
         return new Keys.One(keyspace, Requests.bytes(key));
-    }
-
-    static Previous previous(boolean wanted) {
-        return wanted ? Previous.WANTED : Previous.LEFT_OUT;
     }
 
     private static RuntimeException namesNoKey(String what) {

@@ -10,7 +10,6 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Version;
-import io.quorate.core.state.mvcc.KeyPage;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -18,6 +17,7 @@ import io.quorate.core.state.mvcc.RangeCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -148,27 +148,20 @@ record LockQueue(int keyspace, Bytes name) {
         return place.version().createRevision();
     }
 
-    /** Decides which of two queue entries to prefer, given their create revisions. */
-    private interface Preference {
-        boolean isBetter(long one, long other);
-    }
-
+    /** {@code isBetter} compares two queue entries by their create revisions. */
     private Optional<KeyVersion> best(
-            KeyValueView view, Predicate<KeyVersion> wanted, Preference preference) {
+            KeyValueView view, Predicate<KeyVersion> wanted, BiPredicate<Long, Long> isBetter) {
         Optional<KeyVersion> best = Optional.empty();
         try (RangeCursor cursor = view.range(keyspace, start(), end())) {
-            boolean isLast = false;
-            while (!isLast) {
-                KeyPage page = cursor.next(PAGE_KEYS, PAGE_BYTES);
+            RangeCursor.Page page;
+            do {
+                page = cursor.next(PAGE_KEYS, PAGE_BYTES);
                 for (KeyVersion live : page.versions()) {
                     if (!isEntry(live) || !wanted.test(live)) continue;
-                    boolean isBetter =
-                            best.isEmpty()
-                                    || preference.isBetter(created(live), created(best.get()));
-                    if (isBetter) best = Optional.of(live);
+                    if (best.isEmpty() || isBetter.test(created(live), created(best.get())))
+                        best = Optional.of(live);
                 }
-                isLast = page.last();
-            }
+            } while (!page.last());
         }
         return best;
     }

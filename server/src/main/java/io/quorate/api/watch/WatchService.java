@@ -12,11 +12,12 @@ import io.quorate.call.Requests;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.replica.watch.WatchHub;
-import io.quorate.v1.KeyRange;
 import io.quorate.v1.WatchFilter;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
@@ -78,10 +79,7 @@ public final class WatchService implements WatchGrpc.AsyncService {
         checkKeys(request);
         WatchSelector.Kinds kinds = kinds(request);
         long progressNanos = TimeUnit.MILLISECONDS.toNanos(progressMs(request));
-        var previous =
-                request.getPrevious()
-                        ? WatchSelector.Previous.SHOWN
-                        : WatchSelector.Previous.LEFT_OUT;
+        Previous previous = Previous.of(request.getPrevious());
         IntFunction<WatchSelector> filter =
                 keyspace -> new WatchSelector(KeySpan.of(keys(request, keyspace)), kinds, previous);
         ReadGuard guard = Permit.ofCall().reading(keyspace -> keys(request, keyspace));
@@ -98,20 +96,13 @@ public final class WatchService implements WatchGrpc.AsyncService {
     }
 
     private static void checkKeys(WatchRequest request) {
-        switch (request.getKeysCase()) {
-            case KEY -> Requests.check(Limits.whyInvalidKey(Requests.bytes(request.getKey())));
-            case RANGE -> checkRange(request.getRange());
-            case KEYS_NOT_SET ->
-                    throw GrpcErrors.invalid("the watch has neither a key nor a range");
-        }
-    }
-
-    private static void checkRange(KeyRange range) {
-        Bytes start = Requests.bytes(range.getStart());
-        Bytes end = Requests.bytes(range.getEnd());
-        Requests.check(Limits.whyInvalidBound(start));
-        Requests.check(Limits.whyInvalidBound(end));
-        if (!end.isEmpty() && start.compareTo(end) >= 0) {
+        if (!request.hasKey() && !request.hasRange())
+            throw GrpcErrors.invalid("the watch has neither a key nor a range");
+        Keys keys = keys(request, Keyspaces.DEFAULT);
+        Requests.check(Limits.whyInvalid(keys));
+        if (keys instanceof Keys.Range(_, Bytes start, Bytes end)
+                && !end.isEmpty()
+                && start.compareTo(end) >= 0) {
             throw GrpcErrors.invalid("the range is empty, because its end is not after its start");
         }
     }

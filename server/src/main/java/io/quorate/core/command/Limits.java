@@ -294,7 +294,7 @@ public final class Limits {
     }
 
     /** Why an operation's key or range is invalid; empty if it is valid. */
-    static Optional<String> whyInvalid(Keys keys) {
+    public static Optional<String> whyInvalid(Keys keys) {
         return switch (keys) {
             case Keys.One one -> whyInvalidKey(one.key());
             case Keys.Range range ->

@@ -1,8 +1,8 @@
 package io.quorate.core.state;
 
-import io.quorate.core.state.mvcc.PurgePage;
-import io.quorate.core.state.mvcc.PurgeRange;
 import io.quorate.core.state.mvcc.PurgeRows;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgeRange;
 import io.quorate.core.state.mvcc.PurgeScan;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;

@@ -12,7 +12,7 @@ import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.digest.DigestScan;
-import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
 import io.quorate.replica.digest.DigestStatus;
 import io.quorate.replica.digest.ScrubReads;
 import io.quorate.replica.journal.SegmentBacklog;

@@ -3,8 +3,8 @@ package io.quorate.replica.history;
 import io.quorate.core.Alarm;
 import io.quorate.core.Timed;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.mvcc.PurgePage;
-import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgeRange;
 import io.quorate.core.state.row.ChangeId;
 
 import java.util.Optional;

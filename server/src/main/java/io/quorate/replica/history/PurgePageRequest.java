@@ -1,7 +1,7 @@
 package io.quorate.replica.history;
 
 import io.quorate.core.state.mvcc.KeyValueView;
-import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
 import io.quorate.core.state.row.ChangeId;
 
 import java.util.Optional;

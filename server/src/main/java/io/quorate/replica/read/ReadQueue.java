@@ -117,10 +117,9 @@ public final class ReadQueue implements Timed {
         if (freshAsOfNanos.isPresent() && stalenessNanos <= read.stalenessNanosMax()) {
             server.serve(callback, server.position().withStaleness(stalenessNanos));
         } else {
-            arrived.add(
-                    ReadCallback.of(
-                            (state, at) -> callback.serve(state, at.withStaleness(0)),
-                            callback::failed));
+            BiConsumer<KeyValueMachine, ReplicaPosition> serve =
+                    (state, at) -> callback.serve(state, at.withStaleness(0));
+            arrived.add(ReadCallback.of(serve, callback::failed));
         }
     }
 
@@ -178,5 +177,21 @@ public final class ReadQueue implements Timed {
         locked.refuseAll(failure);
         for (ReadCallback callback : arrived) callback.failed(failure);
         arrived = new ArrayList<>();
+    }
+
+    /** A read at an already applied revision. It fails if this node has compacted that revision. */
+    record RevisionRead(long revision, ReadCallback callback) implements ReadCallback {
+
+        @Override
+        public void serve(KeyValueMachine state, ReplicaPosition position) {
+            long first = Math.max(state.compactedRevision(), state.jumps().readableFrom(revision));
+            if (revision >= first) callback.serve(state, position);
+            else callback.failed(new Failure.Compacted(revision, first));
+        }
+
+        @Override
+        public void failed(Failure failure) {
+            callback.failed(failure);
+        }
     }
 }

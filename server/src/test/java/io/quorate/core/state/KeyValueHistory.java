@@ -20,10 +20,9 @@ import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.DigestScan;
-import io.quorate.core.state.mvcc.KeyPage;
 import io.quorate.core.state.mvcc.KeyValueView;
-import io.quorate.core.state.mvcc.PurgePage;
-import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgeRange;
 import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
@@ -306,7 +305,7 @@ final class KeyValueHistory {
         try (RangeCursor cursor = view.rangeAt(keyspace, start, end, at, Selection.ALL)) {
             while (!last) {
                 int keysMax = 1 + random.nextInt(5);
-                KeyPage page = cursor.next(keysMax, random.nextInt(400));
+                RangeCursor.Page page = cursor.next(keysMax, random.nextInt(400));
                 assertTrue(page.versions().size() <= keysMax);
                 assertTrue(page.last() || !page.versions().isEmpty());
                 found.addAll(page.versions());

@@ -16,7 +16,6 @@ import io.quorate.core.command.Selection;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.mvcc.KeyPage;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.MemoryStore;
@@ -160,16 +159,16 @@ class KeyValueMachineTest {
         int twoKeys = 2 * (KeyVersion.OVERHEAD_BYTES + 101);
         try (KeyValueView view = machine.view();
                 RangeCursor cursor = view.range(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY)) {
-            KeyPage empty = cursor.next(0, twoKeys);
+            RangeCursor.Page empty = cursor.next(0, twoKeys);
             assertEquals(List.of(), empty.versions());
             assertEquals(false, empty.last());
-            KeyPage first = cursor.next(10, twoKeys);
+            RangeCursor.Page first = cursor.next(10, twoKeys);
             assertEquals(2, first.versions().size());
             assertEquals(false, first.last());
-            KeyPage last = cursor.next(10, 1);
+            RangeCursor.Page last = cursor.next(10, 1);
             assertEquals(1, last.versions().size());
             assertEquals(true, last.last());
-            assertEquals(new KeyPage(List.of(), true), cursor.next(10, 1));
+            assertEquals(new RangeCursor.Page(List.of(), true), cursor.next(10, 1));
         }
     }
 

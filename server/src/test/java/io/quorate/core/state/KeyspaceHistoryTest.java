@@ -17,7 +17,6 @@ import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.state.digest.DigestScan;
-import io.quorate.core.state.mvcc.KeyPage;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.ColumnFamily;
@@ -285,7 +284,7 @@ class KeyspaceHistoryTest {
         TreeMap<Bytes, Bytes> held = new TreeMap<>();
         try (KeyValueView view = machine.view();
                 RangeCursor cursor = view.range(keyspace, Bytes.EMPTY, Bytes.EMPTY)) {
-            KeyPage page = cursor.next(1_000, 1 << 20);
+            RangeCursor.Page page = cursor.next(1_000, 1 << 20);
             assertTrue(page.last());
             page.versions().forEach(each -> held.put(each.key(), each.version().value()));
         }

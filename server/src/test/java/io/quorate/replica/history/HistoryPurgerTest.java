@@ -9,7 +9,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
-import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.Idle;

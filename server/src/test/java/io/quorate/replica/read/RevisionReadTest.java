@@ -13,6 +13,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.read.ReadQueue.RevisionRead;
 
 import org.junit.jupiter.api.Test;
 

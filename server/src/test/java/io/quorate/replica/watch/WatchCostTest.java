@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.WatchSelector;
 
@@ -28,7 +29,7 @@ final class WatchCostTest {
     @ParameterizedTest
     @EnumSource
     void aBatchPaysForEachWatchOfItsKeysOnce(WatchSelector.Kinds kinds) {
-        var all = new WatchSelector(range("k", "l").span(), kinds, WatchSelector.Previous.LEFT_OUT);
+        var all = new WatchSelector(range("k", "l").span(), kinds, Previous.LEFT_OUT);
         for (int i = 0; i < MANY; i++) machine.hub.open(all, 0, SELDOM, RecordingSink.endless());
         machine.settle();
         machine.apply(

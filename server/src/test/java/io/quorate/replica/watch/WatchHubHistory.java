@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.mvcc.WatchSelector;
 
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ final class WatchHubHistory {
         return new WatchSelector(
                 all.span(),
                 WatchSelector.Kinds.values()[random.nextInt(3)],
-                WatchSelector.Previous.values()[random.nextInt(2)]);
+                Previous.of(random.nextInt(2) == 0));
     }
 
     private void close() {

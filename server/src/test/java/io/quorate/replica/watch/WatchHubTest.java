@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.WatchSelector;
 
@@ -360,7 +361,7 @@ class WatchHubTest {
     @Test
     void previousValuesAreSentOnRequest() {
         var span = key("a").span();
-        var asks = new WatchSelector(span, WatchSelector.Kinds.ALL, WatchSelector.Previous.SHOWN);
+        var asks = new WatchSelector(span, WatchSelector.Kinds.ALL, Previous.WANTED);
         var sink = RecordingSink.endless();
         machine.hub.open(asks, 0, SELDOM, sink);
         machine.turn();

@@ -11,6 +11,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.WatchSelector;
@@ -145,7 +146,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
                         isWhole || random.nextInt(3) > 0
                                 ? WatchSelector.Kinds.ALL
                                 : WatchSelector.Kinds.values()[random.nextInt(3)],
-                        WatchSelector.Previous.values()[random.nextInt(2)]);
+                        Previous.of(random.nextInt(2) == 0));
         level =
                 random.nextInt(3) == 0
                         ? ReplicaInput.ReadLevel.EVENTUAL
@@ -395,7 +396,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
                     case DELETES -> Watched.Kinds.DELETES;
                 },
                 switch (selector.previous()) {
-                    case SHOWN -> Watched.Previous.SHOWN;
+                    case WANTED -> Watched.Previous.SHOWN;
                     case LEFT_OUT -> Watched.Previous.LEFT_OUT;
                 },
                 shown);

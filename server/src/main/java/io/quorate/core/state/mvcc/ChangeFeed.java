@@ -1,6 +1,6 @@
 package io.quorate.core.state.mvcc;
 
-import static io.quorate.core.state.mvcc.WatchSelector.Previous.SHOWN;
+import static io.quorate.core.command.Previous.WANTED;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Version;
@@ -117,7 +117,7 @@ final class ChangeFeed {
                                 || !share.reader.filter().matches(row, isDelete));
         if (wanting.isEmpty()) return;
         boolean wantsPrevious =
-                wanting.stream().anyMatch(share -> share.reader.filter().previous() == SHOWN);
+                wanting.stream().anyMatch(share -> share.reader.filter().previous() == WANTED);
         Optional<Version> previous =
                 superseded.isEmpty() || !wantsPrevious
                         ? Optional.empty()

@@ -7,6 +7,8 @@ import io.quorate.core.command.Selection;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
+import io.quorate.core.state.mvcc.RangeCursor.LatestKeys;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;

@@ -1,6 +1,7 @@
 package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;

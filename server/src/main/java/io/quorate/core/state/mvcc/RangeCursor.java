@@ -8,6 +8,7 @@ import io.quorate.core.command.Version;
 import io.quorate.core.state.digest.StubValues;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 import java.util.ArrayDeque;
@@ -34,6 +35,26 @@ public final class RangeCursor implements AutoCloseable {
 
         @Override
         void close();
+    }
+
+    /** A page of a range's keys in the requested order, and whether it is the last page. */
+    public record Page(List<KeyVersion> versions, boolean last) {}
+
+    /** The live keys of a range, from a scan of LATEST (the table of current versions). */
+    record LatestKeys(StoreCursor latest) implements Keys {
+
+        @Override
+        public Optional<Key> next() {
+            if (!latest.isValid()) return Optional.empty();
+            var found = new Key(latest.key(), VersionRow.whole(latest.value()));
+            latest.next();
+            return Optional.of(found);
+        }
+
+        @Override
+        public void close() {
+            latest.close();
+        }
     }
 
     /** After this many keys, a filter or a sort checks whether its caller still waits. */
@@ -73,7 +94,7 @@ public final class RangeCursor implements AutoCloseable {
      * @param bytesMax the limit on the page's size, counted by {@link KeyVersion#bytes}; a page has
      *     at least one key
      */
-    public KeyPage next(long keysMax, int bytesMax) {
+    public Page next(long keysMax, int bytesMax) {
         List<KeyVersion> page = new ArrayList<>();
         long bytes = 0;
         while (lookahead.isPresent() && page.size() < keysMax) {
@@ -82,7 +103,7 @@ public final class RangeCursor implements AutoCloseable {
             page.add(lookahead.get());
             lookahead = nextInOrder();
         }
-        return new KeyPage(page, lookahead.isEmpty());
+        return new Page(page, lookahead.isEmpty());
     }
 
     /** Moves past a number of keys, or to the end if there are fewer. */

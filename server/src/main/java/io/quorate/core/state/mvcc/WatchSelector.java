@@ -1,6 +1,7 @@
 package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Previous;
 
 /** The filter of a watch: which changes it receives, and which parts of them. */
 public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
@@ -9,12 +10,6 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
         ALL,
         PUTS,
         DELETES
-    }
-
-    /** Whether events contain the key's previous version. */
-    public enum Previous {
-        SHOWN,
-        LEFT_OUT
     }
 
     /** Selects all changes in a key range. The events omit the keys' previous versions. */
@@ -38,7 +33,7 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
     /** The requested parts of a matching event. */
     public KeyEvent project(KeyEvent event) {
         return switch (previous) {
-            case SHOWN -> event;
+            case WANTED -> event;
             case LEFT_OUT -> event.withoutPrevious();
         };
     }

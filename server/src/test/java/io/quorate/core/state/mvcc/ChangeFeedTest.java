@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Previous;
 import io.quorate.core.command.RandomCommands;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
@@ -141,7 +142,7 @@ class ChangeFeedTest {
 
     private static WatchSelector everything() {
         var all = KeySpan.ofRange(KEYSPACE, Bytes.EMPTY, Bytes.EMPTY);
-        return new WatchSelector(all, WatchSelector.Kinds.ALL, WatchSelector.Previous.SHOWN);
+        return new WatchSelector(all, WatchSelector.Kinds.ALL, Previous.WANTED);
     }
 
     private static Command put(String key, int valueBytes) {
@@ -314,7 +315,7 @@ class ChangeFeedTest {
         return new WatchSelector(
                 span,
                 WatchSelector.Kinds.values()[random.nextInt(3)],
-                WatchSelector.Previous.values()[random.nextInt(2)]);
+                Previous.of(random.nextInt(2) == 0));
     }
 
     private static Bytes anyKey(SplittableRandom random) {

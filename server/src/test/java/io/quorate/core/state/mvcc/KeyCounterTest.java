@@ -13,6 +13,8 @@ import io.quorate.core.command.Previous;
 import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgeRange;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.store.MeteredStore;
 

@@ -44,11 +44,11 @@ final class SelectionTest {
         put("c", "y");
     }
 
-    private KeyPage page(Selection selection, long limit) {
+    private RangeCursor.Page page(Selection selection, long limit) {
         return page(selection, limit, state.revision());
     }
 
-    private KeyPage page(Selection selection, long limit, long revision) {
+    private RangeCursor.Page page(Selection selection, long limit, long revision) {
         try (var view = state.view();
                 var cursor =
                         view.rangeAt(
@@ -57,7 +57,7 @@ final class SelectionTest {
         }
     }
 
-    private static String keys(KeyPage page) {
+    private static String keys(RangeCursor.Page page) {
         var keys = new StringBuilder();
         for (KeyVersion each : page.versions()) keys.append(each.key().toString());
         return keys.toString();
@@ -99,10 +99,12 @@ final class SelectionTest {
     @Test
     void aLimitTakesTheFirstOfTheOrderAndReportsMore() {
         fill();
-        KeyPage two = page(selection(Filter.ALL, SortBy.VALUE, Direction.DESCENDING, 2), 2);
+        RangeCursor.Page two =
+                page(selection(Filter.ALL, SortBy.VALUE, Direction.DESCENDING, 2), 2);
         assertEquals(text("a", "c"), keys(two));
         assertFalse(two.last());
-        KeyPage four = page(selection(Filter.ALL, SortBy.VALUE, Direction.DESCENDING, 4), 4);
+        RangeCursor.Page four =
+                page(selection(Filter.ALL, SortBy.VALUE, Direction.DESCENDING, 4), 4);
         assertTrue(four.last());
     }
 
@@ -169,7 +171,7 @@ final class SelectionTest {
             cursor.skip(1);
             assertEquals(text("b"), keys(cursor.next(1, Integer.MAX_VALUE)));
             cursor.skip(Long.MAX_VALUE);
-            assertEquals(new KeyPage(List.of(), true), cursor.next(1, Integer.MAX_VALUE));
+            assertEquals(new RangeCursor.Page(List.of(), true), cursor.next(1, Integer.MAX_VALUE));
         }
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
@@ -19,8 +20,8 @@ import io.quorate.core.state.mvcc.Feeds;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
-import io.quorate.core.state.mvcc.PurgePage;
-import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRows.PurgeRange;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
@@ -202,10 +203,7 @@ class CompactionTableTest {
         compact(21);
         forgetAll();
         var selector =
-                new WatchSelector(
-                        KeySpan.ofKey(1, KEY),
-                        WatchSelector.Kinds.ALL,
-                        WatchSelector.Previous.SHOWN);
+                new WatchSelector(KeySpan.ofKey(1, KEY), WatchSelector.Kinds.ALL, Previous.WANTED);
         try (KeyValueView view = machine.view()) {
             int all = Integer.MAX_VALUE;
             List<KeyEvent> events =
